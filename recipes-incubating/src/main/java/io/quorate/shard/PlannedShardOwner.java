@@ -41,6 +41,22 @@ import org.slf4j.Logger;
  * ticket's value, the <i>note</i>, states the member's weight and the shards that it declines because they fail here.
  * Every member also runs a {@link Planner}, which rewrites the plan from these notes.
  *
+ * <p>An owner passes through these phases, in this order:
+ *
+ * <ol>
+ *   <li><b>Reading.</b> {@link #onStart} connects the watch on the plan, the members and the shards' queues.
+ *   <li><b>Joining.</b> After the first batch of the watch, the owner requests its ticket ({@code hasJoined}).
+ *   <li><b>Serving.</b> {@link #followPlan} competes for the planned shards, and hands over the others. If the session
+ *       ends, the owner leaves all shards, and joins again with the next session.
+ *   <li><b>Handing over</b> ({@code isHandingOver}). {@link #onClose} announces the weight 0, and the owner serves each
+ *       shard until another instance waits for it. This phase ends when no shard or no successor is left, or after the
+ *       close timeout. The owner skips it if it has no shard, is not eligible, or {@link #othersCanTakeOver} is false.
+ *   <li><b>Leaving</b> ({@code isLeavingAll}). {@link #leaveAll} stops the planner, and leaves the remaining shards at
+ *       once. When their tasks have ended, {@code tasksEnded} completes.
+ *   <li><b>Finishing.</b> When the last shard is left, {@link #finishIfAllLeft} closes the watch and removes the
+ *       ticket. Then {@code entriesGone} completes.
+ * </ol>
+ *
  * <p>Any thread may call the public methods. Only the serial executor changes the state. Other threads read the
  * volatile, atomic and concurrent fields.
  */

@@ -51,13 +51,31 @@ import org.jspecify.annotations.Nullable;
 @ForAuthors
 public class WaitQueue implements Acquirable<LockLease>, Contended {
 
-    // The path of acquire(), from the top:
-    //   QueueAcquirable  blocks the caller, or chooses the thread that completes its future
-    //   Acquisition      gets a session, joins the queue, and begins again if the session expires
-    //   SessionQueues    requests the ticket
-    //   LocalQueue       evaluates the rule, and grants the ticket once that is safe
-    //   QueueTracker     follows the tickets ahead by watches
-    //   GrantedTicket    is the lease
+    // The path of one run() on a free lock, with PostgreSQL as the backend. acquire() is the same without BlockingRun.
+    //
+    // Down, from the caller's thread over the session's event loop to its I/O thread:
+    //   Acquirable.run            passes the task to call()
+    //   QueueAcquirable.call      blocks the caller. A nested re-entrant call shares the outer ticket instead
+    //   Acquisition               gets a session, joins the queue, and begins again if the session expires
+    //   SessionQueues.join        requests the ticket by Session.enqueueAll, which each backend implements
+    //   ExchangeSession           puts the request into the next Exchange, a batch that the I/O thread sends
+    //   SessionConnection         in backend-postgres, encodes the batch as Steps, and calls quorate.exchange
+    //   routines/exchanges.sql    exchange calls exchange_writes, which renews the session and applies the writes
+    //   routines/writes.sql       apply_enqueue inserts the ticket
+    //
+    // Back, on the same threads in reverse order:
+    //   routines/exchanges.sql    exchange_reads builds the reply, and its commit waits for the disk
+    //   SessionConnection         decodes the reply with ReplyRow
+    //   ExchangeSession           completes the request with the ticket and the list of those ahead of it
+    //   LocalQueue                evaluates the rule, and grants the ticket once that is safe
+    //   GrantedTicket             is the lease. Acquisition completes its result, which wakes the caller
+    //   BlockingRun               runs the task on the caller's thread, and closes the lease
+    //
+    // The release takes the same path: GrantedTicket calls Session.dequeue, and exchange_writes deletes the ticket.
+    //
+    // If the lock is busy, QueueTracker watches the tickets that block this one. The exchange that deletes such a
+    // ticket calls quorate.notify (routines/watches.sql). In the waiter's process, Notifications makes the session send
+    // an exchange. Its reply reports the deletion to QueueTracker, and LocalQueue evaluates the rule again.
 
     private final RecipeContext context;
     private final TicketSpec spec;
@@ -76,7 +94,7 @@ public class WaitQueue implements Acquirable<LockLease>, Contended {
     private WaitQueue(RecipeContext context, TicketSpec spec) {
         this.context = context;
         this.spec = spec;
-        this.acquirable = new QueueAcquirable<>(context, spec, ownerships -> ownerships.get(0));
+        this.acquirable = new QueueAcquirable<>(context, spec, grantedTickets -> grantedTickets.get(0));
     }
 
     /**
@@ -220,7 +238,7 @@ public class WaitQueue implements Acquirable<LockLease>, Contended {
      */
     public final <L extends LockLease> Acquirable<L> wrapping(Function<TicketLease, L> toLease) {
         requireNonNull(toLease, "toLease");
-        return new QueueAcquirable<>(context, spec, ownerships -> toLease.apply(ownerships.get(0)));
+        return new QueueAcquirable<>(context, spec, grantedTickets -> toLease.apply(grantedTickets.get(0)));
     }
 
     /**
@@ -238,7 +256,7 @@ public class WaitQueue implements Acquirable<LockLease>, Contended {
         return new QueueAcquirable<>(
                 context,
                 spec.withQueues(queues),
-                ownerships -> new MultiLease(context, spec.description(), ownerships));
+                grantedTickets -> new MultiLease(context, spec.description(), grantedTickets));
     }
 
     /**
@@ -253,7 +271,7 @@ public class WaitQueue implements Acquirable<LockLease>, Contended {
                 false,
                 Runnable::run,
                 observer,
-                ownerships -> ownerships.orElseThrow().get(0)));
+                grantedTickets -> grantedTickets.orElseThrow().get(0)));
     }
 
     // ---- listing and revoking

@@ -222,10 +222,13 @@ public final class Sharing implements AutoCloseable {
             Advice before = advice;
             long claimInNanos = advise(current, isOpen, now);
             schedule(now, isTick, hasCalls || isOpen, claimInNanos);
-            boolean isNews = !Objects.equals(before.override(), advice.override())
-                    || (current.state() == State.OPEN && (before.trialNanos() - now > 0 || advice.trialNanos() != now));
+            boolean hasOverrideChanged = !Objects.equals(before.override(), advice.override());
+            boolean wasDelayed = before.trialNanos() - now > 0;
+            boolean isDelayed = advice.trialNanos() != now;
+            boolean mayDelayHaveChanged = current.state() == State.OPEN && (wasDelayed || isDelayed);
             // An idle breaker has no ticks. The refresh lets it close itself.
-            if (isTick || isNews || (!isActive && current.state() != State.CLOSED)) {
+            boolean isOpenButIdle = !isActive && current.state() != State.CLOSED;
+            if (isTick || hasOverrideChanged || mayDelayHaveChanged || isOpenButIdle) {
                 watch.lock().report(breaker::refresh);
             }
         });
@@ -234,28 +237,34 @@ public final class Sharing implements AutoCloseable {
     /** Sends the writes that are due, and sets the advice. Returns the time until the next claim, or 0. */
     private long advise(Period current, boolean isOpen, long now) {
         BreakerEntries entries = watch.entriesOf(root);
-        if (!current.equals(advice.period())) {
+        boolean hasStateChanged = !current.equals(advice.period());
+        if (hasStateChanged) {
             turns.used();
         }
         turns.follow(entries.turn(), lastSuccessNanos, now);
-        turns.endOutage(hadGoodTrial.getAndSet(false) || (report.hasPlace() && !isOpen));
+        boolean withdrawsReport = report.hasPlace() && !isOpen;
+        turns.endOutage(hadGoodTrial.getAndSet(false) || withdrawsReport);
         report.set(isOpen);
 
         long delay = 0;
         long claimIn = 0;
-        Session session = watch.isCurrent() && report.hasPlace() ? watch.session() : null;
-        if (session != null && current.state() == State.OPEN && current.lastWaitNanos() >= 0) {
+        boolean canShareTrials = watch.isCurrent() && report.hasPlace();
+        boolean isOpenAfterTrial = current.state() == State.OPEN && current.lastWaitNanos() >= 0;
+        Session session = canShareTrials ? watch.session() : null;
+        if (session != null && isOpenAfterTrial) {
             long ownWait = turns.hasMetOthers() ? breaker.waitInOpenState().toNanos() : current.lastWaitNanos();
             // Very short waits must not flood the backend.
             long wait = Math.max(ownWait, TICK_NANOS);
             delay = Math.min(turns.delayNanos(wait, now), current.sinceNanos() - now + MAX_WAITS * ownWait);
             // An instance without calls would waste the turn.
-            if (now - lastCallNanos < MAX_WAITS * wait) {
+            boolean hasRecentCall = now - lastCallNanos < MAX_WAITS * wait;
+            if (hasRecentCall) {
                 long failingNanos = Math.min(now - current.outageNanos(), now - lastSuccessNanos);
                 claimIn = turns.claimIfDue(session, wait, current.sinceNanos(), failingNanos, now);
             }
         }
-        ManualOverride override = isClosed || now - entries.overrideEndsNanos() >= 0 ? null : entries.override();
+        boolean hasOverrideEnded = isClosed || now - entries.overrideEndsNanos() >= 0;
+        ManualOverride override = hasOverrideEnded ? null : entries.override();
         advice = new Advice(override, entries.overrideEndsNanos(), current, now + Math.max(0, delay));
         return claimIn;
     }

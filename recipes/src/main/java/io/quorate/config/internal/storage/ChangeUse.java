@@ -8,12 +8,26 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * The part of a change that one instance uses. The instance works it out, because only its codec knows what a removed
- * key or a document means to it.
+ * key or a document means to it. A rollout tests the change on instances that use it.
+ *
+ * <p>For example, a configuration has the keys {@code min}, {@code max} and {@code colour}, and a change sets the last
+ * two. The result depends on what the instance's codec reports:
+ *
+ * <pre>
+ * report of the codec                                 keys          kind
+ * min and max are plain, colour is unknown            max           empty
+ * nothing                                             colour, max   "unreported"
+ * only min is in effect, because max is overridden    none          empty
+ * </pre>
+ *
+ * <p>If the same values are one document, the only key is {@code document}. An instance that ignores {@code colour}
+ * then uses that key, and its kind is a hash of the ignored path. It uses nothing if only {@code colour} changes.
  *
  * @param keys the changed keys of the entries that it uses
  * @param kind tells instances apart that use those keys differently, such as other parts of a document. It is empty if
@@ -47,34 +61,50 @@ public record ChangeUse(Set<String> keys, String kind) {
     public static ChangeUse between(Decoded before, Decoded after) {
         Set<String> changed = before.entries().differenceTo(after.entries());
         if (after.usage().valuesInEffect().isPresent()) {
-            return ofValues(changed, before, after);
+            return ofValuesInEffect(changed, before, after);
         }
         changed.removeIf(key -> !before.knows(key) && !after.knows(key));
-        if (before.usage().isEmpty() && after.usage().isEmpty()) {
+        boolean reportsNothing = before.usage().isEmpty() && after.usage().isEmpty();
+        if (reportsNothing) {
             return new ChangeUse(changed, UNREPORTED);
         }
-        Set<String> ignored =
+        Set<String> ignoredPaths =
                 Stream.concat(before.unknownPaths(), after.unknownPaths()).collect(Collectors.toSet());
-        // A document may have changed only in the parts that this instance ignores.
-        return !ignored.isEmpty() && before.value().equals(after.value())
-                ? NONE
-                : new ChangeUse(changed, kindOf(ignored));
+        boolean changesOnlyIgnoredPaths =
+                !ignoredPaths.isEmpty() && before.value().equals(after.value());
+        return changesOnlyIgnoredPaths ? NONE : new ChangeUse(changed, kindOf(ignoredPaths));
     }
 
-    private static ChangeUse ofValues(Set<String> changed, Decoded before, Decoded after) {
+    /** Compares the values that are in effect. Each has a name, which is a key or a path within the document. */
+    private static ChangeUse ofValuesInEffect(Set<String> changed, Decoded before, Decoded after) {
+        Set<String> changedNames = namesOfChangedValues(before, after);
+        Set<String> changedPaths = pathsAmong(changedNames, before, after);
+        boolean usesDocument = !changedPaths.isEmpty();
+        Predicate<String> isUsed =
+                key -> changedNames.contains(key) || (usesDocument && key.equals(ConfigEntries.DOCUMENT));
+        changed.removeIf(isUsed.negate());
+        // An instance that knows no reader of a key may not use it, so it does not replace a known user of that key.
+        boolean isRead = changedNames.stream()
+                .allMatch(name -> before.usage().isPlain(name) || after.usage().isPlain(name));
+        return new ChangeUse(changed, (isRead ? "" : UNREPORTED) + kindOf(changedPaths));
+    }
+
+    /** Returns the names of the values in effect that the change adds, removes or alters. */
+    private static Set<String> namesOfChangedValues(Decoded before, Decoded after) {
         Map<String, String> old = before.usage().valuesInEffect().orElse(Map.of());
         Map<String, String> next = after.usage().valuesInEffect().orElseThrow();
-        Set<String> used = new HashSet<>(old.keySet());
-        used.addAll(next.keySet());
-        used.removeIf(name -> Objects.equals(old.get(name), next.get(name)));
-        Set<String> paths = new HashSet<>(used);
+        Set<String> names = new HashSet<>(old.keySet());
+        names.addAll(next.keySet());
+        names.removeIf(name -> Objects.equals(old.get(name), next.get(name)));
+        return names;
+    }
+
+    /** Returns the names that are not keys of entries, and so must be paths within the document. */
+    private static Set<String> pathsAmong(Set<String> names, Decoded before, Decoded after) {
+        Set<String> paths = new HashSet<>(names);
         paths.removeAll(before.entries().keys());
         paths.removeAll(after.entries().keys());
-        changed.removeIf(key -> !used.contains(key) && (paths.isEmpty() || !key.equals(ConfigEntries.DOCUMENT)));
-        // An instance that knows no reader of a key may not use it, so it does not replace a known user of that key.
-        boolean isRead = used.stream()
-                .allMatch(name -> before.usage().isPlain(name) || after.usage().isPlain(name));
-        return new ChangeUse(changed, (isRead ? "" : UNREPORTED) + kindOf(paths));
+        return paths;
     }
 
     /** Returns a hash, because a document may have more paths than fit into a status. */
