@@ -270,7 +270,7 @@ inline considerCommit() {
     ownLeader.change = (ownLeader.change <= ownLeader.commit -> 0 : ownLeader.change)
 }
 
-/* LeaderLog.append. The new record begins with the roster of the previous one. */
+/* LeaderLog.append. The new record begins with the membership of the previous one. */
 inline append() {
     records++;
     ownLeader.last++;

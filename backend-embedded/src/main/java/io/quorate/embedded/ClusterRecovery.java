@@ -64,13 +64,13 @@ public final class ClusterRecovery implements AutoCloseable {
 
     private final Path directory;
     private final Set<Risk> accepted = EnumSet.noneOf(Risk.class);
-    private final QuorumLossRecovery survivor;
+    private final QuorumLossRecovery recovery;
     private final InstantSource clock;
     private boolean isUsed;
 
-    private ClusterRecovery(Path directory, QuorumLossRecovery survivor, InstantSource clock) {
+    private ClusterRecovery(Path directory, QuorumLossRecovery recovery, InstantSource clock) {
         this.directory = directory;
-        this.survivor = survivor;
+        this.recovery = recovery;
         this.clock = clock;
     }
 
@@ -101,35 +101,35 @@ public final class ClusterRecovery implements AutoCloseable {
 
     /** Returns the id of the member that will use the directory. */
     public int member() {
-        return survivor.id();
+        return recovery.id();
     }
 
     /** Returns the ids of the other members, which may join the new cluster. */
     public List<Integer> otherMembers() {
-        return survivor.members().members().keySet().stream()
+        return recovery.members().members().keySet().stream()
                 .filter(id -> id != member())
                 .toList();
     }
 
     /** Returns the number of entries. It includes those that sessions own, although the recovery removes them. */
     public long entries() {
-        return survivor.entries();
+        return recovery.entries();
     }
 
     /** Returns the last revision in the directory. Of several directories, recover the one with the largest. */
     public long revision() {
-        return survivor.highestRevision();
+        return recovery.highestRevision();
     }
 
     /** Returns the time of the last write in the directory, if it has one. Later writes are lost. */
     public Optional<Instant> lastWrite() {
-        long millis = survivor.lastChangeMillis();
+        long millis = recovery.lastChangeMillis();
         return millis == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(millis));
     }
 
     /** Returns the name of the cluster; empty for the directory of an {@link EmbeddedEnsemble}. */
     public Optional<String> cluster() {
-        return survivor.clusterName().map(name -> printable(name));
+        return recovery.clusterName().map(name -> printable(name));
     }
 
     /**
@@ -141,7 +141,7 @@ public final class ClusterRecovery implements AutoCloseable {
      * @throws IllegalStateException for a risk that is not accepted
      */
     public void check(BiPredicate<Risk, String> accepts) {
-        if (survivor.isOutdated()) {
+        if (recovery.isOutdated()) {
             raise(
                     accepts,
                     Risk.OUTDATED_SOURCE,
@@ -151,7 +151,7 @@ public final class ClusterRecovery implements AutoCloseable {
         if (lastWrite().isEmpty() && entries() == 0) {
             raise(accepts, Risk.EMPTY_SOURCE, directory + " has no entries");
         }
-        List<String> running = survivor.addresses().stream()
+        List<String> running = recovery.addresses().stream()
                 .filter(address -> PeerAddress.parse(address).acceptsConnections(PROBE_TIMEOUT))
                 .toList();
         if (!running.isEmpty()) {
@@ -209,8 +209,8 @@ public final class ClusterRecovery implements AutoCloseable {
         isUsed = true;
         try {
             onSaved.accept(DirectoryCopy.save(directory, saveIn));
-            survivor.continueAt(
-                    index, MemberAudit.ofRecovery(new MemberAudit.Operator(operator, reason), survivor, index));
+            recovery.continueAt(
+                    index, MemberAudit.ofRecovery(new MemberAudit.Operator(operator, reason), recovery, index));
             return index;
         } catch (IOException | StorageException e) {
             throw DataDirectoryException.translate(e);
@@ -240,7 +240,7 @@ public final class ClusterRecovery implements AutoCloseable {
     public void close() {
         isUsed = true;
         try {
-            survivor.close();
+            recovery.close();
         } catch (IOException e) {
             throw DataDirectoryException.translate(e);
         }

@@ -61,7 +61,7 @@ public final class EmbeddedEnsemble implements AutoCloseable {
 
     private final Logger log;
     private final EnsembleOptions config;
-    private final EnsembleMonitor status;
+    private final EnsembleMonitor monitor;
     private final MemberHost host;
     private final MemberAudit audit = new MemberAudit(() -> host().newClient());
     /** Held while the members change, because each change chooses an id or stops a member. */
@@ -74,7 +74,7 @@ public final class EmbeddedEnsemble implements AutoCloseable {
         Environment environment = surroundings.around(Environment.PLAIN, new Controls());
         this.log = environment.loggers().getLogger(EmbeddedEnsemble.class.getName());
         this.config = config;
-        this.status = new EnsembleMonitor(config);
+        this.monitor = new EnsembleMonitor(config);
         this.host = new MemberHost(
                 "ensemble",
                 config.address(),
@@ -86,7 +86,7 @@ public final class EmbeddedEnsemble implements AutoCloseable {
                 environment,
                 // No other process can ask for a session, so passwords must be unique but not secret.
                 new SplittableRandom(),
-                status);
+                monitor);
     }
 
     /**
@@ -193,7 +193,7 @@ public final class EmbeddedEnsemble implements AutoCloseable {
                 open.close();
             }
             host.close(Member::kill, () -> {});
-            status.changes.fail(new IllegalStateException("the ensemble was closed"));
+            monitor.changes.fail(new IllegalStateException("the ensemble was closed"));
         }
     }
 
@@ -217,7 +217,7 @@ public final class EmbeddedEnsemble implements AutoCloseable {
         return host.newClient(
                 () -> {
                     begin();
-                    return status.started.handle(
+                    return monitor.started.handle(
                             (nothing, failure) -> failure == null ? null : DataDirectoryException.translate(failure));
                 },
                 this::close);
@@ -271,7 +271,7 @@ public final class EmbeddedEnsemble implements AutoCloseable {
     /** Returns the recent status of the members, in the order of their ids. Never blocks. */
     @Incubating
     public List<MemberStatus> status() {
-        return status.members;
+        return monitor.members;
     }
 
     // ---- members
@@ -351,10 +351,10 @@ public final class EmbeddedEnsemble implements AutoCloseable {
         changing.lockInterruptibly();
         try {
             int id = 1;
-            while (status.list.members().containsKey(id)) {
+            while (monitor.list.members().containsKey(id)) {
                 id++;
             }
-            if (status.list.voters().size() == ZabConfig.MAX_VOTERS) {
+            if (monitor.list.voters().size() == ZabConfig.MAX_VOTERS) {
                 throw new IllegalStateException(
                         "an ensemble in one process has at most " + ZabConfig.MAX_VOTERS + " members");
             }
@@ -386,8 +386,8 @@ public final class EmbeddedEnsemble implements AutoCloseable {
     public void removeMember(int id, Duration timeout) throws InterruptedException {
         changing.lockInterruptibly();
         try {
-            if (!status.list.members().containsKey(id)) {
-                throw new IllegalArgumentException("there is no member " + id + "; the members are " + status.list);
+            if (!monitor.list.members().containsKey(id)) {
+                throw new IllegalArgumentException("there is no member " + id + "; the members are " + monitor.list);
             }
             change(MemberChange.Kind.REMOVE, id, timeout);
             host.end(id, Member::stop);
@@ -399,7 +399,7 @@ public final class EmbeddedEnsemble implements AutoCloseable {
     private void change(MemberChange.Kind kind, int id, Duration timeout) throws InterruptedException {
         MemberChange wanted = new MemberChange(kind, id, "", "");
         String text = "the ensemble is asked to " + wanted.describe() + " by " + Requester.ofThisThread();
-        CompletableFuture<Void> change = status.changes.add(
+        CompletableFuture<Void> change = monitor.changes.add(
                 ChangeRequests.Request.of(log, text, wanted)
                         .recordedBy(audit.recorder(MemberAudit.Operator.NONE, Requester.ofThisThread())),
                 host.newEventLoop("changes of the members"));

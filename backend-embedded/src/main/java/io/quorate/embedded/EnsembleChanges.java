@@ -21,14 +21,14 @@ import org.slf4j.Logger;
  * {@link ChangeRequests}, which asks the leader. {@link EnsembleMember} and remote commands call it. Thread-safe.
  *
  * @param log gets each request, with its requester and its result
- * @param membership knows the committed list of members, and has the queue of requests
+ * @param monitor knows the committed list of members, and has the queue of requests
  * @param eventLoops opens an event loop for each change, or fails if the member is closed
  */
 record EnsembleChanges(
         Logger log,
         MemberOptions config,
         PeerTrust trust,
-        MemberMonitor membership,
+        MemberMonitor monitor,
         Supplier<TcpNetwork> network,
         Supplier<ClosableEventLoop> eventLoops,
         MemberAudit audit,
@@ -36,7 +36,7 @@ record EnsembleChanges(
 
     /** Returns the same changes for a named operator. */
     EnsembleChanges by(MemberAudit.Operator named) {
-        return new EnsembleChanges(log, config, trust, membership, network, eventLoops, audit, named);
+        return new EnsembleChanges(log, config, trust, monitor, network, eventLoops, audit, named);
     }
 
     /**
@@ -47,14 +47,14 @@ record EnsembleChanges(
      */
     CompletableFuture<Void> add(MemberChange.Kind kind, int id, String address, String identity, String requester) {
         boolean isKnown = config.members().containsKey(id)
-                || membership.known().members().members().containsKey(id);
+                || monitor.known().members().members().containsKey(id);
         // An empty address for a known member means: keep the recorded address and identity.
         MemberChange wanted =
                 new MemberChange(kind, id, address.isEmpty() && isKnown ? "" : checked(id, address), identity);
         ChangeRequests.Request request = new ChangeRequests.Request(
                         log, text(wanted, requester), present -> prepare(wanted, present))
                 .recordedBy(audit.recorder(operator, requester));
-        return membership.changes.add(request, eventLoops.get());
+        return monitor.changes.add(request, eventLoops.get());
     }
 
     /**
@@ -124,21 +124,20 @@ record EnsembleChanges(
         String identity = config.security() instanceof MemberSecurity.MutualTls ? pattern.identityOf(id) : "";
         MemberChange change = new MemberChange(
                 MemberChange.Kind.JOIN, id, pattern.addressOf(id).toString(), identity);
-        return membership.changes.add(
-                ChangeRequests.Request.of(log, text(change, requester), change), eventLoops.get());
+        return monitor.changes.add(ChangeRequests.Request.of(log, text(change, requester), change), eventLoops.get());
     }
 
     CompletableFuture<Void> remove(int id, String requester) {
         if (id == config.id()) {
             throw new IllegalArgumentException("member " + id + " cannot remove itself: call this on another member");
         }
-        MemberList members = membership.known().members();
+        MemberList members = monitor.known().members();
         if (!members.members().containsKey(id)) {
             throw new IllegalArgumentException("there is no member " + id + "; the members are " + members);
         }
         // Unlike REMOVE, BAN keeps the member from joining again by itself.
         MemberChange change = new MemberChange(MemberChange.Kind.BAN, id, "", "");
-        return membership.changes.add(
+        return monitor.changes.add(
                 ChangeRequests.Request.of(log, text(change, requester), change)
                         .recordedBy(audit.recorder(operator, requester)),
                 eventLoops.get());
@@ -154,7 +153,7 @@ record EnsembleChanges(
      * @param overdue says what to do if it takes too long
      */
     void await(CompletableFuture<Void> change, Duration timeout, String overdue) throws InterruptedException {
-        await(change, timeout, () -> overdue + "; this one is " + membership.status());
+        await(change, timeout, () -> overdue + "; this one is " + monitor.status());
     }
 
     static void await(CompletableFuture<Void> change, Duration timeout, Supplier<String> overdue)

@@ -76,7 +76,7 @@ public final class EnsembleMember implements AutoCloseable {
     private final SecureRandom random;
     private final long incarnation;
     private final AddressBook addresses;
-    private final MemberMonitor supervisor;
+    private final MemberMonitor monitor;
     private final EnsembleDirectory directory;
     private final MemberHost host;
     private final PeerTrust trust;
@@ -103,9 +103,9 @@ public final class EnsembleMember implements AutoCloseable {
         this.incarnation =
                 (environment.wallMillis(id).getAsLong() << INCARNATION_SHIFT) | random.nextInt(1 << INCARNATION_SHIFT);
         this.addresses = new AddressBook(config.addresses(), config.invited());
-        this.supervisor = new MemberMonitor(config, addresses, this::network, this::directory, this::backupAlert);
+        this.monitor = new MemberMonitor(config, addresses, this::network, this::directory, this::backupAlert);
         this.directory = EnsembleDirectory.ofOneMember(
-                new DirectoryDisks(config.directory()), config.members().size(), cluster, () -> supervisor.beginsAsNew);
+                new DirectoryDisks(config.directory()), config.members().size(), cluster, () -> monitor.beginsAsNew);
         this.host = new MemberHost(
                 "member-" + id,
                 config.address(),
@@ -116,17 +116,17 @@ public final class EnsembleMember implements AutoCloseable {
                 member -> network().endpoint(member),
                 environment,
                 random,
-                supervisor);
+                monitor);
         InstantSource clock =
                 () -> Instant.ofEpochMilli(environment.wallMillis(id).getAsLong());
         this.backups = config.backups()
-                .map(schedule -> new ScheduledBackups(config, schedule, clock, host::newClient, supervisor::isServing));
+                .map(schedule -> new ScheduledBackups(config, schedule, clock, host::newClient, monitor::isServing));
         this.trust = new PeerTrust(config, random, environment.wallMillis(id));
         this.changes = new EnsembleChanges(
                 environment.loggers().getLogger(EnsembleMember.class.getName()),
                 config,
                 trust,
-                supervisor,
+                monitor,
                 this::network,
                 () -> host.newEventLoop("changes of member " + id),
                 new MemberAudit(host::newClient),
@@ -139,12 +139,12 @@ public final class EnsembleMember implements AutoCloseable {
                 addresses,
                 trust.security,
                 config.electionTimeout().multipliedBy(SILENT_ELECTIONS),
-                () -> supervisor.bootstrapStatus,
+                () -> monitor.bootstrapStatus,
                 random,
                 environment.monotonicNanos(id),
                 host.loopDriver(),
                 environment.heapBytes(id),
-                new MemberCommands(config, supervisor, changes)));
+                new MemberCommands(config, monitor, changes)));
     }
 
     private TcpNetwork network() {
@@ -266,7 +266,7 @@ public final class EnsembleMember implements AutoCloseable {
         if (isEmpty && config.bootstrap()) {
             boolean mayBegin =
                     config.namesInitialMembers() && directory.initialIds().size() == size;
-            supervisor.waitsForOthers(mayBegin);
+            monitor.waitsForOthers(mayBegin);
             askOthers(mayBegin);
             return;
         }
@@ -305,7 +305,7 @@ public final class EnsembleMember implements AutoCloseable {
     private void askOthers(boolean mayBegin) {
         try {
             network.probeAll(mayBegin, bootstrapStatus -> {
-                supervisor.beginAs(bootstrapStatus);
+                monitor.beginAs(bootstrapStatus);
                 host.startMembers(incarnation);
             });
         } catch (IllegalStateException e) {
@@ -368,7 +368,7 @@ public final class EnsembleMember implements AutoCloseable {
                 clients.close();
             }
             host.close(Member::stop, network::close);
-            supervisor.changes.fail(new IllegalStateException("member " + config.id() + " has stopped"));
+            monitor.changes.fail(new IllegalStateException("member " + config.id() + " has stopped"));
             management.unregister();
         } finally {
             lifecycle.unlock();
@@ -411,7 +411,7 @@ public final class EnsembleMember implements AutoCloseable {
         if (!host.isStarted()) {
             throw new IllegalStateException("this member is not started; start it first");
         }
-        return supervisor.awaitServing(TimeUnit.NANOSECONDS.convert(timeout));
+        return monitor.awaitServing(TimeUnit.NANOSECONDS.convert(timeout));
     }
 
     /**
@@ -423,7 +423,7 @@ public final class EnsembleMember implements AutoCloseable {
      * longer ready once it has stopped, has halted because of a failure, or was removed.
      */
     public boolean isReady() {
-        return supervisor.isReady();
+        return monitor.isReady();
     }
 
     /**
@@ -432,13 +432,13 @@ public final class EnsembleMember implements AutoCloseable {
      * blocks.
      */
     public boolean hasJoined() {
-        return supervisor.hasJoined();
+        return monitor.hasJoined();
     }
 
     /** Returns the recent status of this member. Never blocks. */
     @Incubating
     public MemberStatus status() {
-        return supervisor.status();
+        return monitor.status();
     }
 
     /**
@@ -447,7 +447,7 @@ public final class EnsembleMember implements AutoCloseable {
      */
     @Incubating
     public BackendView describe() {
-        return supervisor.describe();
+        return monitor.describe();
     }
 
     /**
@@ -475,7 +475,7 @@ public final class EnsembleMember implements AutoCloseable {
      */
     @Incubating
     public EnsembleMemberMXBean metrics() {
-        return new MemberAttributes(config, supervisor, network, () -> backups.flatMap(ScheduledBackups::age));
+        return new MemberAttributes(config, monitor, network, () -> backups.flatMap(ScheduledBackups::age));
     }
 
     // ---- the members of the ensemble
@@ -601,7 +601,7 @@ public final class EnsembleMember implements AutoCloseable {
 
     /** Returns the id of the leader that this member knows of, or empty if it knows of no leader. Never blocks. */
     public OptionalInt leader() {
-        int leader = supervisor.known().leader();
+        int leader = monitor.known().leader();
         return leader == 0 ? OptionalInt.empty() : OptionalInt.of(leader);
     }
 

@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Supervises an {@link EmbeddedEnsemble}, whose members all run in one process. It publishes their status, and decides
+ * Monitors an {@link EmbeddedEnsemble}, whose members all run in one process. It publishes their status, and decides
  * when the ensemble has started: when a write would succeed. The ensemble's loop updates it, and any thread reads it.
  */
 final class EnsembleMonitor extends MemberHostListener {

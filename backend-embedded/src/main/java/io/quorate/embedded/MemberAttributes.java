@@ -13,7 +13,7 @@ import java.util.function.Supplier;
  * Thread-safe.
  */
 record MemberAttributes(
-        MemberOptions config, MemberMonitor membership, TcpNetwork network, Supplier<Optional<Duration>> backupAge)
+        MemberOptions config, MemberMonitor monitor, TcpNetwork network, Supplier<Optional<Duration>> backupAge)
         implements EnsembleMemberMXBean {
 
     private static final MemberStatus.Disk NO_DISK = new MemberStatus.Disk(0, 0, Duration.ZERO, Duration.ZERO);
@@ -30,77 +30,77 @@ record MemberAttributes(
 
     @Override
     public String getCondition() {
-        return membership.status().condition().name();
+        return monitor.status().condition().name();
     }
 
     @Override
     public String getRole() {
-        return membership.status().role().name();
+        return monitor.status().role().name();
     }
 
     @Override
     public boolean isReady() {
-        return membership.isReady();
+        return monitor.isReady();
     }
 
     @Override
     public int getFailuresTolerated() {
-        return membership.describe().failuresTolerated().orElse(0);
+        return monitor.describe().failuresTolerated().orElse(0);
     }
 
     @Override
     public long getEpoch() {
-        return membership.status().epoch();
+        return monitor.status().epoch();
     }
 
     @Override
     public int getLeader() {
-        return membership.known().leader();
+        return monitor.known().leader();
     }
 
     @Override
     public long getLogEnd() {
-        return membership.known().logEnd();
+        return monitor.known().logEnd();
     }
 
     @Override
     public long getCommitIndex() {
-        return membership.known().commitIndex();
+        return monitor.known().commitIndex();
     }
 
     @Override
     public long getApplied() {
-        return membership.status().applied();
+        return monitor.status().applied();
     }
 
     @Override
     public int getSessions() {
-        return membership.status().sessions();
+        return monitor.status().sessions();
     }
 
     @Override
     public long getStateEntries() {
-        return membership.status().state().entries();
+        return monitor.status().state().entries();
     }
 
     @Override
     public long getStateBytes() {
-        return membership.status().state().bytes();
+        return monitor.status().state().bytes();
     }
 
     @Override
     public long getStateLimitBytes() {
-        return membership.status().state().limitBytes();
+        return monitor.status().state().limitBytes();
     }
 
     @Override
     public List<Integer> getConnected() {
-        return membership.known().connected().stream().sorted().toList();
+        return monitor.known().connected().stream().sorted().toList();
     }
 
     @Override
     public Map<Integer, Long> getBehind() {
-        return new TreeMap<>(membership.known().behind());
+        return new TreeMap<>(monitor.known().behind());
     }
 
     @Override
@@ -114,7 +114,7 @@ record MemberAttributes(
     }
 
     private MemberStatus.Disk disk() {
-        return membership.status().disk().orElse(NO_DISK);
+        return monitor.status().disk().orElse(NO_DISK);
     }
 
     @Override
@@ -144,11 +144,11 @@ record MemberAttributes(
 
     @Override
     public String getAlert() {
-        return membership.status().alert().orElse("");
+        return monitor.status().alert().orElse("");
     }
 
     @Override
     public String getFailure() {
-        return membership.status().failure().orElse("");
+        return monitor.status().failure().orElse("");
     }
 }

@@ -60,10 +60,10 @@ final class MemberAudit {
     }
 
     /** Returns the record of a recovery that continues at an index. */
-    static Op.Create ofRecovery(Operator operator, QuorumLossRecovery survivor, long index) {
+    static Op.Create ofRecovery(Operator operator, QuorumLossRecovery recovery, long index) {
         return operator.logOf("recovery")
-                .action("recover", "a new cluster from member " + survivor.id())
-                .replacing("the old cluster, and all its writes after revision " + survivor.highestRevision())
-                .toOperation(index, survivor::children);
+                .action("recover", "a new cluster from member " + recovery.id())
+                .replacing("the old cluster, and all its writes after revision " + recovery.highestRevision())
+                .toOperation(index, recovery::children);
     }
 }

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
  * member. They come from an operator's {@link RemoteMember}, or from an observer that asks to join. The answer to a
  * change is the reason for its failure, or an empty string. Thread-safe.
  */
-record MemberCommands(MemberOptions config, MemberMonitor supervisor, EnsembleChanges changes)
+record MemberCommands(MemberOptions config, MemberMonitor monitor, EnsembleChanges changes)
         implements TcpSettings.Commands {
 
     /** Asks for the {@link ViewText} of the ensemble. */
@@ -39,10 +39,10 @@ record MemberCommands(MemberOptions config, MemberMonitor supervisor, EnsembleCh
             if (command.equals(JOIN)) {
                 return join(member, caller);
             } else if (command.equals(DESCRIBE) && (member == config.id() || isMember(member))) {
-                return String.join("\n", ViewText.format(supervisor.describe()));
+                return String.join("\n", ViewText.format(monitor.describe()));
             }
             // Check the caller's rights here. The leader sees the request as one of this member.
-            Optional<String> refusal = supervisor.known().members().whyMayNotChange(member);
+            Optional<String> refusal = monitor.known().members().whyMayNotChange(member);
             if (refusal.isPresent()) {
                 changes.log()
                         .warn(
@@ -65,7 +65,7 @@ record MemberCommands(MemberOptions config, MemberMonitor supervisor, EnsembleCh
     }
 
     private boolean isMember(int id) {
-        return supervisor.known().members().members().containsKey(id);
+        return monitor.known().members().members().containsKey(id);
     }
 
     /**
@@ -73,8 +73,8 @@ record MemberCommands(MemberOptions config, MemberMonitor supervisor, EnsembleCh
      * the reason of a refusal, in which "it" is this member, or an empty string.
      */
     private String join(int member, String caller) throws InterruptedException {
-        Optional<String> ban = supervisor.known().members().whyBanned(member);
-        if (!supervisor.isServing()) {
+        Optional<String> ban = monitor.known().members().whyBanned(member);
+        if (!monitor.isServing()) {
             return "it has no leader";
         } else if (isMember(member)) {
             return "";

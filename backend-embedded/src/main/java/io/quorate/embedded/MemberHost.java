@@ -76,7 +76,7 @@ final class MemberHost implements ServedEnsemble {
     private final Network network;
     private final Environment environment;
     private final Ticker ticker;
-    private final MemberHostListener supervisor;
+    private final MemberHostListener listener;
     private final List<MemberSlot> slots = new CopyOnWriteArrayList<>();
     private final EnsembleLoop loop;
     private final EventLoopThreads loopThreads;
@@ -117,7 +117,7 @@ final class MemberHost implements ServedEnsemble {
             Network network,
             Environment environment,
             RandomGenerator random,
-            MemberHostListener supervisor) {
+            MemberHostListener listener) {
         this.log = environment.loggers().getLogger(MemberHost.class.getName());
         this.name = name;
         this.address = address;
@@ -126,7 +126,7 @@ final class MemberHost implements ServedEnsemble {
         this.directory = directory;
         this.network = network;
         this.environment = environment;
-        this.supervisor = supervisor;
+        this.listener = listener;
         this.tickNanos = options.electionTimeout().toNanos() / TICKS_PER_ELECTION;
         this.loop = new EnsembleLoop("quorate-" + name, new Work(), tickNanos, System::nanoTime);
         // No streams here: the first use of one in a process would slow down the start.
@@ -227,11 +227,11 @@ final class MemberHost implements ServedEnsemble {
         present.forEach(member -> member.setRemovalDelays(removalDelays));
         present.removeIf(member -> paused.containsKey(member.id()));
         reachable = List.copyOf(present);
-        supervisor.update(running);
+        listener.update(running);
     }
 
     /**
-     * Waits until the supervisor reports that the host has started. The caller closes the host if this fails.
+     * Waits until the listener reports that the host has started. The caller closes the host if this fails.
      *
      * @param overdue explains why the start takes too long
      * @throws QuorateException if the host cannot start or does not start in time, or the thread is interrupted; it
@@ -239,7 +239,7 @@ final class MemberHost implements ServedEnsemble {
      */
     void awaitStarted(Supplier<String> overdue) {
         try {
-            Blocking.get(supervisor.started, options.startTimeout().toMillis(), TimeUnit.MILLISECONDS);
+            Blocking.get(listener.started, options.startTimeout().toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new BackendUnavailableException("interrupted while the " + kind() + " started; it is closed", e);
@@ -263,7 +263,7 @@ final class MemberHost implements ServedEnsemble {
                 // Sending to other processes takes a while, so the sessions get their results first.
                 worked |= isWhole ? member.runOnce() : member.runOnce(frontEnd::handOver);
             }
-            isObserved = isObserved && supervisor.onIteration(running);
+            isObserved = isObserved && listener.onIteration(running);
             return worked;
         }
 
@@ -280,7 +280,7 @@ final class MemberHost implements ServedEnsemble {
         public void tick() {
             reachable.forEach(Member::tick);
             if (!running.isEmpty()) {
-                supervisor.update(running);
+                listener.update(running);
             }
             loopThreads.tick();
         }
@@ -304,7 +304,7 @@ final class MemberHost implements ServedEnsemble {
                 }
                 member.runOnce();
             }
-            supervisor.started.completeExceptionally(new IllegalStateException(reason, cause));
+            listener.started.completeExceptionally(new IllegalStateException(reason, cause));
         }
 
         @Override
@@ -381,7 +381,7 @@ final class MemberHost implements ServedEnsemble {
 
     @Override
     public BackendView describe() {
-        return supervisor.describe();
+        return listener.describe();
     }
 
     @Override
@@ -521,7 +521,7 @@ final class MemberHost implements ServedEnsemble {
      */
     EmbeddedBackend newClient(Supplier<CompletableFuture<@Nullable QuorateException>> start, Runnable close) {
         checkOpen();
-        EmbeddedBackend client = new EmbeddedBackend(frontEnd, address, supervisor::describe, start, ended -> {
+        EmbeddedBackend client = new EmbeddedBackend(frontEnd, address, listener::describe, start, ended -> {
             clients.remove(ended);
             close.run();
         });
@@ -551,7 +551,7 @@ final class MemberHost implements ServedEnsemble {
         if (!closed.compareAndSet(false, true)) {
             return false;
         }
-        supervisor.started.completeExceptionally(reason);
+        listener.started.completeExceptionally(reason);
         return true;
     }
 
@@ -582,7 +582,7 @@ final class MemberHost implements ServedEnsemble {
             if (loop.liveThread() != null) {
                 log.warn("{} has not ended yet, because a disk holds it up; it ends by itself: {}", name, running);
             }
-            supervisor.update(List.of());
+            listener.update(List.of());
             releaseDirectory();
         } finally {
             if (interrupted) {

@@ -25,8 +25,8 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
- * Supervises an {@link EnsembleMember}, one member of an ensemble in several processes. It decides whether the member
- * may begin a new cluster, and publishes its status, its readiness and its view of the others.
+ * Monitors an {@link EnsembleMember}, one member of an ensemble in several processes. It decides whether the member may
+ * begin a new cluster, and publishes its status, its readiness and its view of the others.
  *
  * <p>The ensemble's loop calls {@link #onIteration} and {@link #update}, and owns the plain fields. Any thread may read
  * the volatile ones. The lock guards {@code over}, and wakes the callers of {@link #awaitServing}.
@@ -106,7 +106,7 @@ final class MemberMonitor extends MemberHostListener {
     private volatile Known known;
 
     /**
-     * Creates the supervisor of a member that is not started.
+     * Creates the monitor of a member that is not started.
      *
      * @param network connects the member to the others; not called by this constructor
      */
@@ -332,7 +332,7 @@ final class MemberMonitor extends MemberHostListener {
      * applied yet. Either list is empty until the log has changed the initial members.
      */
     private MemberList membersOf(Member member) {
-        MemberList applied = member.state().roster().members();
+        MemberList applied = member.state().membership().members();
         MemberList list = member.isServing() ? applied : addresses.latest();
         if (!list.members().isEmpty()) {
             return list;

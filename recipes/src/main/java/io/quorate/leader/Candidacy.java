@@ -39,8 +39,8 @@ final class Candidacy {
     /** The candidate. Its serial executor makes the calls. */
     interface Listener {
 
-        /** The candidate leads. It is responsible for the release of the ownership. */
-        void elected(TicketLease ownership);
+        /** The candidate leads. It is responsible for the release of the lease. */
+        void elected(TicketLease lease);
 
         /** The term with this fencing token is over. It may be one for which {@link #elected} was not called. */
         void ended(long term, LossCause cause);
@@ -160,21 +160,21 @@ final class Candidacy {
         return context.call(queue::list);
     }
 
-    private void elected(Attempt attempt, TicketLease ownership) {
+    private void elected(Attempt attempt, TicketLease lease) {
         if (current != attempt) {
-            ownership.closeAsync();
+            lease.closeAsync();
             return;
         }
         backoff.reset();
-        if (!ownership.isHeld()) {
+        if (!lease.isHeld()) {
             // Lost before the candidate learned of the term.
-            ownership.closeAsync();
+            lease.closeAsync();
             enter();
             return;
         }
         attempt.observe(observation);
-        observation.acquired(ownership.token());
-        listener.elected(ownership);
+        observation.acquired(lease.token());
+        listener.elected(lease);
     }
 
     private void ended(Attempt attempt, long term, LossCause cause) {
@@ -237,9 +237,9 @@ final class Candidacy {
             WaitQueue.Attempt attempt = queue.attempt(this);
             begun = attempt;
             attempt.lease()
-                    .whenComplete((ownership, failure) -> serialExecutor.execute(() -> {
-                        if (ownership != null) {
-                            elected(this, ownership);
+                    .whenComplete((lease, failure) -> serialExecutor.execute(() -> {
+                        if (lease != null) {
+                            elected(this, lease);
                         } else {
                             failed(this, Failures.of(failure));
                         }

@@ -207,8 +207,8 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
     // ---- starting the task
 
     @Override
-    public void elected(TicketLease ownership) {
-        Term term = newTerm(ownership);
+    public void elected(TicketLease lease) {
+        Term term = newTerm(lease);
         if (isClosed()) {
             term.release();
             return;

@@ -89,8 +89,8 @@ final class QueueLeaderLatch extends QueueCandidate implements LeaderLatch {
     }
 
     @Override
-    public void elected(TicketLease ownership) {
-        Term term = newTerm(ownership);
+    public void elected(TicketLease lease) {
+        Term term = newTerm(lease);
         if (isClosedByUser || isClosed()) {
             stepDown(term);
         } else {

@@ -86,8 +86,8 @@ final class Acquisition<T> {
      *
      * @param isTry whether to give up instead of waiting
      * @param completion completes the result, and with it everything that the user made dependent on it
-     * @param toResult makes the result from the ownerships, one for each queue; from an empty value if the attempt has
-     *     given up instead of waiting
+     * @param toResult makes the result from the granted tickets, one for each queue; from an empty value if the attempt
+     *     has given up instead of waiting
      */
     Acquisition(
             RecipeContext context,
@@ -257,7 +257,7 @@ final class Acquisition<T> {
         /** Whether {@link #giveUpIfBlocked} has asked the backend, which it does only once. */
         private boolean isChecked;
 
-        /** Whether the user has the ownerships, and their end was not reported. */
+        /** Whether the user has the granted tickets, and their end was not reported. */
         private final AtomicBoolean held = new AtomicBoolean();
 
         SessionAttempt(SessionQueues queues) {
@@ -270,12 +270,12 @@ final class Acquisition<T> {
 
         /**
          * The waiter in one queue. The queue calls {@code hasToWait} if other tickets are ahead. It then ends the wait
-         * in one of three ways: {@code own} creates the ownership and {@code granted} receives it; {@code removed}
-         * reports that another client has deleted the ticket; or {@code failed} reports that no grant will come.
+         * in one of three ways: {@code own} creates the lease and {@code granted} receives it; {@code removed} reports
+         * that another client has deleted the ticket; or {@code failed} reports that no grant will come.
          */
         private final class Part extends Waiter {
 
-            private @Nullable GrantedTicket ownership;
+            private @Nullable GrantedTicket grantedTicket;
 
             Part(Key queue) {
                 super(queue, spec.rule());
@@ -312,7 +312,7 @@ final class Acquisition<T> {
 
             @Override
             void granted(GrantedTicket granted) {
-                ownership = granted;
+                grantedTicket = granted;
                 if (over) {
                     release();
                     return;
@@ -324,7 +324,7 @@ final class Acquisition<T> {
             }
 
             void release() {
-                GrantedTicket granted = ownership;
+                GrantedTicket granted = grantedTicket;
                 if (granted != null) {
                     removal = granted.closeAsync();
                 }
@@ -402,12 +402,12 @@ final class Acquisition<T> {
                     .anyMatch(part -> part.ticket != null && entry.key().equals(part.ticket.key()));
         }
 
-        /** Returns the ownerships in the order of the queues. */
+        /** Returns the granted tickets in the order of the queues. */
         private List<GrantedTicket> grantedSoFar() {
             List<GrantedTicket> granted = new ArrayList<>(parts.size());
             for (Part part : parts) {
-                if (part.ownership != null) {
-                    granted.add(part.ownership);
+                if (part.grantedTicket != null) {
+                    granted.add(part.grantedTicket);
                 }
             }
             return granted;
@@ -438,7 +438,7 @@ final class Acquisition<T> {
             return Math.max(0, size - 1);
         }
 
-        /** Several ownerships are one lease, which ends with the first of them. */
+        /** Several granted tickets are one lease, which ends with the first of them. */
         private void ended(Ticket ticket, LossCause cause) {
             if (held.compareAndSet(true, false)) {
                 if (cause != LossCause.RELEASED && cause != LossCause.SESSION_CLOSED) {

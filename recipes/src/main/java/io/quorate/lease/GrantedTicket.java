@@ -58,7 +58,7 @@ final class GrantedTicket implements TicketLease {
     /** Runs the callbacks one at a time. Created for the first of them, because most leases have none. */
     private final AtomicReference<@Nullable SerialExecutor> callbacks = new AtomicReference<>();
 
-    /** Why the ownership has ended; {@code null} while it has not. The first cause stays. */
+    /** Why the lease has ended; {@code null} while it has not. The first cause stays. */
     private final AtomicReference<@Nullable LossCause> end = new AtomicReference<>();
 
     /** Whether the session has lost its connection, and the ticket was not seen since. */
@@ -100,14 +100,14 @@ final class GrantedTicket implements TicketLease {
     private @Nullable Subscription deadline;
 
     /**
-     * Creates the ownership of a ticket that was just granted, on the event loop.
+     * Creates the lease of a ticket that was just granted, on the event loop.
      *
      * @param description the held thing in words, for error messages
      * @param callbackExecutor where callbacks run, one at a time
      * @param awaitRelease begins a release and waits for it, as {@link io.quorate.recipe.RecipeContext#awaitRelease}
      *     does
-     * @param onEnd called once when the ownership ends, also by a release. The thread that ends it calls this after it
-     *     has changed the state. It must not wait
+     * @param onEnd called once when the lease ends, also by a release. The thread that ends it calls this after it has
+     *     changed the state. It must not wait
      */
     GrantedTicket(
             String description,

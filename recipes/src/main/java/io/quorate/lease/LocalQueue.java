@@ -177,7 +177,7 @@ final class LocalQueue implements QueueTracker.Listener {
     /** Returns a lease that a thread has acquired here, and that still keeps its ticket. */
     Optional<GrantedTicket> acquiredBy(Thread thread) {
         return owned.values().stream()
-                .filter(ownership -> thread.equals(ownership.acquirer) && ownership.keepsTicket())
+                .filter(grantedTicket -> thread.equals(grantedTicket.acquirer) && grantedTicket.keepsTicket())
                 .findFirst();
     }
 
@@ -222,7 +222,7 @@ final class LocalQueue implements QueueTracker.Listener {
             List.copyOf(owned.values()).forEach(GrantedTicket::suspended);
         } else if (state.isTerminal()) {
             LossCause cause = GrantedTicket.lossBy(state);
-            List.copyOf(owned.values()).forEach(ownership -> ownership.lose(cause));
+            List.copyOf(owned.values()).forEach(grantedTicket -> grantedTicket.lose(cause));
             owned.clear();
             QuorateException ending = end;
             if (ending != null) {
@@ -234,9 +234,9 @@ final class LocalQueue implements QueueTracker.Listener {
     @Override
     public void ownSeen(Ticket ticket) {
         watchesBeforeGrant = false;
-        GrantedTicket ownership = owned.get(ticket.place());
-        if (ownership != null) {
-            ownership.verified();
+        GrantedTicket grantedTicket = owned.get(ticket.place());
+        if (grantedTicket != null) {
+            grantedTicket.verified();
         }
         Waiter waiter = waiting.get(ticket.revision());
         if (waiter != null) {
@@ -250,16 +250,16 @@ final class LocalQueue implements QueueTracker.Listener {
         List<GrantedTicket> lost = new ArrayList<>();
         List<Waiter> removed = new ArrayList<>();
         for (Ticket ticket : tickets) {
-            GrantedTicket ownership = owned.remove(ticket.place());
-            if (ownership != null) {
-                lost.add(ownership);
+            GrantedTicket grantedTicket = owned.remove(ticket.place());
+            if (grantedTicket != null) {
+                lost.add(grantedTicket);
             }
             Waiter waiter = waiting.remove(ticket.revision());
             if (waiter != null) {
                 removed.add(waiter);
             }
         }
-        lost.forEach(ownership -> ownership.lose(LossCause.ENTRY_DELETED));
+        lost.forEach(grantedTicket -> grantedTicket.lose(LossCause.ENTRY_DELETED));
         for (Waiter waiter : removed) {
             if (waiter.end()) {
                 waiter.removed();
@@ -283,9 +283,9 @@ final class LocalQueue implements QueueTracker.Listener {
             return;
         }
         watchesBeforeGrant = true;
-        GrantedTicket ownership = owned.get(ticket.place());
-        if (ownership != null) {
-            ownership.lose(LossCause.WATCH_FAILED);
+        GrantedTicket grantedTicket = owned.get(ticket.place());
+        if (grantedTicket != null) {
+            grantedTicket.lose(LossCause.WATCH_FAILED);
         }
         Waiter waiter = waiting.get(ticket.revision());
         if (waiter != null) {
@@ -499,13 +499,13 @@ final class LocalQueue implements QueueTracker.Listener {
         if (!next.end()) {
             return;
         }
-        GrantedTicket ownership = next.own(next.ticket());
+        GrantedTicket grantedTicket = next.own(next.ticket());
         QueueEntry entry = next.ticket().place();
-        owned.put(entry, ownership);
+        owned.put(entry, grantedTicket);
         // The argument says that a ticket is held, which shortens the delay until the session watches its own tickets.
         tracker.watchOwnSoon(true);
-        ownership.start(() -> tracker.removing(entry), () -> tracker.removed(entry));
-        next.granted(ownership);
+        grantedTicket.start(() -> tracker.removing(entry), () -> tracker.removed(entry));
+        next.granted(grantedTicket);
     }
 
     private boolean isProven() {

@@ -16,41 +16,41 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * The lease of one re-entrant call on one lock. The nested calls of a thread each have a hold, and share one ticket
- * (queue entry) with its token. Closing the last hold releases the ticket, so an inner call cannot release the lock of
+ * The lease of one re-entrant call on one lock. The nested calls of a thread each have a lease, and share one ticket
+ * (queue entry) with its token. Closing the last lease releases the ticket, so an inner call cannot release the lock of
  * an outer one. Safe for use by many threads.
  */
 final class ReentrantLease extends ForwardingLease implements TicketLease {
 
-    /** The counts of the open holds of one ticket. */
+    /** The counts of the open leases of one ticket. */
     private record Counts(AtomicInteger all, AtomicInteger exclusive) {}
 
-    private final GrantedTicket ownership;
+    private final GrantedTicket grantedTicket;
     private final Counts counts;
     private final AtomicBoolean isExclusive;
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
-    /** The callbacks of this hold, which must not stay on the ticket of an outer call. */
+    /** The callbacks of this lease, which must not stay on the ticket of an outer call. */
     private final List<Subscription> callbacks = new CopyOnWriteArrayList<>();
 
-    /** Removes a hold from the record of its thread. Idempotent. */
+    /** Removes a lease from the record of its thread. Idempotent. */
     private final Consumer<ReentrantLease> disown;
 
-    /** Whether this hold was closed before any loss of the ticket. */
+    /** Whether this lease was closed before any loss of the ticket. */
     private volatile boolean isReleased;
 
-    /** Whether this hold was the last one, so that its release includes that of the ticket. */
+    /** Whether this lease was the last one, so that its release includes that of the ticket. */
     private volatile boolean wasLast;
 
-    /** Creates the first hold of a ticket. */
-    ReentrantLease(GrantedTicket ownership, Mode mode, Consumer<ReentrantLease> disown) {
-        this(ownership, new Counts(new AtomicInteger(), new AtomicInteger()), mode, disown);
-        ownership.endsWithCall = true;
+    /** Creates the first lease of a ticket. */
+    ReentrantLease(GrantedTicket grantedTicket, Mode mode, Consumer<ReentrantLease> disown) {
+        this(grantedTicket, new Counts(new AtomicInteger(), new AtomicInteger()), mode, disown);
+        grantedTicket.endsWithCall = true;
     }
 
-    private ReentrantLease(GrantedTicket ownership, Counts counts, Mode mode, Consumer<ReentrantLease> disown) {
-        super(ownership.description(), ownership);
-        this.ownership = ownership;
+    private ReentrantLease(GrantedTicket grantedTicket, Counts counts, Mode mode, Consumer<ReentrantLease> disown) {
+        super(grantedTicket.description(), grantedTicket);
+        this.grantedTicket = grantedTicket;
         this.counts = counts;
         this.isExclusive = new AtomicBoolean(mode == Mode.EXCLUSIVE);
         this.disown = disown;
@@ -60,53 +60,53 @@ final class ReentrantLease extends ForwardingLease implements TicketLease {
         }
     }
 
-    /** Returns a further hold of the same ticket. */
+    /** Returns a further lease of the same ticket. */
     ReentrantLease nested(Mode mode) {
-        return new ReentrantLease(ownership, counts, mode, disown);
+        return new ReentrantLease(grantedTicket, counts, mode, disown);
     }
 
-    /** Returns whether this hold or another one of its ticket excludes all other clients. */
+    /** Returns whether this lease or another one of its ticket excludes all other clients. */
     boolean isTicketExclusive() {
         return counts.exclusive().get() > 0;
     }
 
-    /** Leaves this hold without an owner, as a lease from {@code acquire} is. Later calls of its thread wait for it. */
+    /** Leaves this lease without an owner, like one from {@code acquire}. Later calls of its thread wait for it. */
     void disown() {
         disown.accept(this);
     }
 
     @Override
     public State state() {
-        return isReleased ? State.RELEASED : ownership.state();
+        return isReleased ? State.RELEASED : grantedTicket.state();
     }
 
     @Override
     public boolean isHeld() {
-        return !isReleased && ownership.isHeld();
+        return !isReleased && grantedTicket.isHeld();
     }
 
     @Override
     public void ensureHeld() {
         if (isReleased) {
-            throw ownership.lostBy(LossCause.RELEASED);
+            throw grantedTicket.lostBy(LossCause.RELEASED);
         }
-        ownership.ensureHeld();
+        grantedTicket.ensureHeld();
     }
 
     @Override
     public Duration remaining() {
-        return isReleased ? Duration.ZERO : ownership.remaining();
+        return isReleased ? Duration.ZERO : grantedTicket.remaining();
     }
 
     @Override
     public Optional<LossCause> lossCause() {
-        return isReleased ? Optional.of(LossCause.RELEASED) : ownership.lossCause();
+        return isReleased ? Optional.of(LossCause.RELEASED) : grantedTicket.lossCause();
     }
 
     @Override
     public Subscription onLost(Consumer<LossCause> callback) {
         requireNonNull(callback, "callback");
-        return untilReleased(ownership.onLost(cause -> {
+        return untilReleased(grantedTicket.onLost(cause -> {
             if (!isReleased) {
                 callback.accept(cause);
             }
@@ -115,7 +115,7 @@ final class ReentrantLease extends ForwardingLease implements TicketLease {
 
     @Override
     public Subscription onRevokeRequested(Consumer<RevocationRequest> callback) {
-        return untilReleased(ownership.onRevokeRequested(this, ownership.callbacks(), callback));
+        return untilReleased(grantedTicket.onRevokeRequested(this, grantedTicket.callbacks(), callback));
     }
 
     private Subscription untilReleased(Subscription callback) {
@@ -131,33 +131,33 @@ final class ReentrantLease extends ForwardingLease implements TicketLease {
 
     @Override
     public Session session() {
-        return ownership.session();
+        return grantedTicket.session();
     }
 
     @Override
     public Guard exactGuard() {
-        return ownership.exactGuard();
+        return grantedTicket.exactGuard();
     }
 
     boolean keepsTicket() {
-        return ownership.keepsTicket();
+        return grantedTicket.keepsTicket();
     }
 
     @Override
     public CompletableFuture<Void> whenVacated() {
-        return ownership.whenVacated();
+        return grantedTicket.whenVacated();
     }
 
     @Override
     public void lose(LossCause cause) {
-        ownership.lose(cause);
+        grantedTicket.lose(cause);
     }
 
     /** Leaves the ticket exclusive if an outer call still writes, as the JDK's read-write lock does. */
     @Override
     public CompletableFuture<?> share(TicketNote note) {
         endExclusion();
-        return isTicketExclusive() ? CompletableFuture.completedFuture(null) : ownership.share(note);
+        return isTicketExclusive() ? CompletableFuture.completedFuture(null) : grantedTicket.share(note);
     }
 
     private void endExclusion() {
@@ -168,20 +168,20 @@ final class ReentrantLease extends ForwardingLease implements TicketLease {
 
     @Override
     public CompletableFuture<Void> closeAsync() {
-        return end() ? ownership.closeAsync() : CompletableFuture.completedFuture(null);
+        return end() ? grantedTicket.closeAsync() : CompletableFuture.completedFuture(null);
     }
 
     @Override
     public void close() {
         if (end()) {
-            ownership.close();
+            grantedTicket.close();
         }
     }
 
-    /** Ends this hold, and returns whether it was the last one. */
+    /** Ends this lease, and returns whether it was the last one. */
     private boolean end() {
         if (isClosed.compareAndSet(false, true)) {
-            if (ownership.isProven()) {
+            if (grantedTicket.isProven()) {
                 isReleased = true;
                 callbacks.forEach(Subscription::close);
             }

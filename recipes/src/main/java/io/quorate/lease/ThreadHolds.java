@@ -27,8 +27,8 @@ final class ThreadHolds {
 
     private record Owner(Thread thread, Key queue) {}
 
-    /** The open holds of each thread on each lock, the innermost first. They share one ticket. */
-    private final Map<Owner, Deque<ReentrantLease>> holds = new ConcurrentHashMap<>();
+    /** The open leases of each thread on each lock, the innermost first. They share one ticket. */
+    private final Map<Owner, Deque<ReentrantLease>> leases = new ConcurrentHashMap<>();
 
     /** The leases for which {@code unlock} has yet to be called on each side of a lock, the innermost first. */
     private final Map<Mode, Map<Owner, Deque<LockLease>>> javaLocks =
@@ -39,7 +39,7 @@ final class ThreadHolds {
     }
 
     /**
-     * Returns the holds that a re-entrant call shares, by their queues. It must acquire the other queues.
+     * Returns the leases that a re-entrant call shares, by their queues. It must acquire the other queues.
      *
      * @throws io.quorate.OwnershipLostException if this thread has lost one of the locks
      * @throws IllegalStateException if it asks for writing where it only reads
@@ -47,7 +47,7 @@ final class ThreadHolds {
     Map<Key, ReentrantLease> outer(TicketSpec spec) {
         Map<Key, ReentrantLease> found = new HashMap<>();
         for (Key queue : spec.queues()) {
-            ReentrantLease outer = innermost(holds, queue);
+            ReentrantLease outer = innermost(leases, queue);
             if (outer != null) {
                 outer.ensureHeld();
                 refuseUpgrade(spec, outer);
@@ -58,13 +58,13 @@ final class ThreadHolds {
     }
 
     boolean owns(Key queue) {
-        return innermost(holds, queue) != null;
+        return innermost(leases, queue) != null;
     }
 
     /** Throws if this thread would wait for a lease that only it can make available. */
     void refuseEndlessWait(TicketSpec spec) {
         for (Key queue : spec.queues()) {
-            ReentrantLease outer = innermost(holds, queue);
+            ReentrantLease outer = innermost(leases, queue);
             if (outer != null && outer.keepsTicket()) {
                 refuseUpgrade(spec, outer);
                 if (outer.isTicketExclusive()) {
@@ -83,10 +83,10 @@ final class ThreadHolds {
     }
 
     /**
-     * Adds one hold for each queue, and returns them in the order of the queues.
+     * Adds one lease for each queue, and returns them in the order of the queues.
      *
      * @param outer the result of {@link #outer}
-     * @param granted the new leases of the other queues, in their order
+     * @param granted the granted tickets of the other queues, in their order
      */
     List<ReentrantLease> add(TicketSpec spec, Map<Key, ReentrantLease> outer, List<GrantedTicket> granted) {
         List<ReentrantLease> added = new ArrayList<>(spec.queues().size());
@@ -94,11 +94,11 @@ final class ThreadHolds {
         for (Key queue : spec.queues()) {
             Owner owner = new Owner(Thread.currentThread(), queue);
             ReentrantLease shared = outer.get(queue);
-            ReentrantLease hold = shared != null
+            ReentrantLease lease = shared != null
                     ? shared.nested(spec.mode())
-                    : new ReentrantLease(next.next(), spec.mode(), ended -> remove(holds, owner, ended));
-            push(holds, owner, hold);
-            added.add(hold);
+                    : new ReentrantLease(next.next(), spec.mode(), ended -> remove(leases, owner, ended));
+            push(leases, owner, lease);
+            added.add(lease);
         }
         return added;
     }
@@ -123,11 +123,11 @@ final class ThreadHolds {
         return innermost(javaLocks(mode), queue) != null;
     }
 
-    /** Returns a hold of this thread if all its holds on a lock are for reading; otherwise null. */
+    /** Returns a lease of this thread if all its leases on a lock are for reading; otherwise null. */
     @Nullable
     ReentrantLease onlyReading(Key queue) {
-        ReentrantLease hold = innermost(holds, queue);
-        return hold == null || hold.isTicketExclusive() ? null : hold;
+        ReentrantLease lease = innermost(leases, queue);
+        return lease == null || lease.isTicketExclusive() ? null : lease;
     }
 
     private Map<Owner, Deque<LockLease>> javaLocks(Mode mode) {

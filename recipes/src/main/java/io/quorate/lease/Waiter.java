@@ -46,7 +46,7 @@ abstract class Waiter {
     abstract GrantedTicket own(Ticket granted);
 
     /** Called when the ticket is granted. The waiter must release the lease. */
-    abstract void granted(GrantedTicket ownership);
+    abstract void granted(GrantedTicket grantedTicket);
 
     /** Called when another client or an operator has deleted the ticket. This client can take another one. */
     abstract void removed();

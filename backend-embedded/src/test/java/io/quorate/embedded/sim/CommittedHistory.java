@@ -11,12 +11,12 @@ import java.util.TreeMap;
 final class CommittedHistory {
 
     private final List<LogRecord> records = new ArrayList<>();
-    private MembershipState roster = MembershipState.EMPTY;
+    private MembershipState membership = MembershipState.EMPTY;
     private final NavigableMap<Long, Long> lastByEpoch = new TreeMap<>();
 
     /** Returns the disks that count according to the committed records. */
-    MembershipState roster() {
-        return roster;
+    MembershipState membership() {
+        return membership;
     }
 
     long lastIndex() {
@@ -34,7 +34,7 @@ final class CommittedHistory {
     /** Adds a record that a leader has committed. The record may belong to an older epoch. */
     void add(LogRecord record, long committingEpoch) {
         records.add(record);
-        roster = roster.after(record);
+        membership = membership.after(record);
         lastByEpoch.put(committingEpoch, record.index());
     }
 
@@ -48,7 +48,7 @@ final class CommittedHistory {
     }
 
     /** Returns the disks that counted at an index. */
-    MembershipState rosterAt(long index) {
+    MembershipState membershipAt(long index) {
         MembershipState at = MembershipState.EMPTY;
         for (LogRecord record : records.subList(0, (int) index)) {
             at = at.after(record);

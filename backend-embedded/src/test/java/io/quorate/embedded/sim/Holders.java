@@ -30,12 +30,14 @@ final class Holders {
 
     /** Returns the members that count according to the committed history. */
     Set<Integer> voters() {
-        return membersChanged ? voters(committed.roster()) : initialVoters;
+        return membersChanged ? voters(committed.membership()) : initialVoters;
     }
 
     /** Returns all members according to the committed history, also those that do not count. */
     Set<Integer> members() {
-        return membersChanged ? committed.roster().members(initial).members().keySet() : initialVoters;
+        return membersChanged
+                ? committed.membership().members(initial).members().keySet()
+                : initialVoters;
     }
 
     /** Returns the members that count according to the log of a member, before a record. */
@@ -44,7 +46,8 @@ final class Holders {
             return initialVoters;
         }
         WrittenLog log = node.written();
-        return voters(log.rosterBefore(before, committed.rosterAt(log.base().index())));
+        return voters(
+                log.membershipBefore(before, committed.membershipAt(log.base().index())));
     }
 
     /** Returns the members that count according to the durable log of a member. */
@@ -52,15 +55,15 @@ final class Holders {
         if (!membersChanged) {
             return initialVoters;
         }
-        MembershipState roster = committed.rosterAt(node.disk().base().index());
+        MembershipState membership = committed.membershipAt(node.disk().base().index());
         for (LogRecord record : node.disk().records()) {
-            roster = roster.after(record);
+            membership = membership.after(record);
         }
-        return voters(roster);
+        return voters(membership);
     }
 
-    private Set<Integer> voters(MembershipState roster) {
-        return roster.members(initial).voters();
+    private Set<Integer> voters(MembershipState membership) {
+        return membership.members(initial).voters();
     }
 
     /** Returns the number of members whose disks have the committed history up to an index, among those that count. */
@@ -82,6 +85,6 @@ final class Holders {
     /** Returns whether a member does not count because its disk was lost or replaced. */
     private boolean isForgetful(ObservedMember node) {
         DurableImage disk = node.disk();
-        return !disk.promise().voter() || committed.roster().isReplaced(node.id(), disk.disk());
+        return !disk.promise().voter() || committed.membership().isReplaced(node.id(), disk.disk());
     }
 }

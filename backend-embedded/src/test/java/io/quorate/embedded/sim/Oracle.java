@@ -90,7 +90,7 @@ public final class Oracle {
 
     private void apply(LogRecord record, Txn txn) {
         state.apply(record.index(), txn);
-        state.setRoster(state.roster().after(record));
+        state.setMembership(state.membership().after(record));
     }
 
     private void requireInOrder(LogRecord record, Txn txn) {

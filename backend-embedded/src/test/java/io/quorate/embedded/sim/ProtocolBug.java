@@ -32,10 +32,10 @@ enum ProtocolBug {
     /** A replaced disk still counts. */
     REPLACED_DISK_COUNTS(
             Source.LOOKING,
-            "if (state.promise().voter() && state.roster().isReplaced(self, state.disk())) {",
+            "if (state.promise().voter() && state.membership().isReplaced(self, state.disk())) {",
             "if (false) {",
             Source.CHANGES,
-            "} else if (info.voter() && roster.isReplaced(id, info.disk())) {",
+            "} else if (info.voter() && membership.isReplaced(id, info.disk())) {",
             "} else if (false) {"),
     /** Members vote for a candidate that cannot hear them. */
     ONE_WAY_CONTACT_SUFFICES(
@@ -145,9 +145,9 @@ enum ProtocolBug {
     SECOND_CHANGE_BEFORE_THE_FIRST_IS_COMMITTED(
             Source.CHANGES, "return lastChange <= peer.commitIndex();", "return true;"),
     /** A leader counts the former members until the next election. */
-    FORMER_LIST_COUNTS(Source.LOG, "peer.count(roster);", ""),
+    FORMER_LIST_COUNTS(Source.LOG, "peer.count(membership);", ""),
     /** A member votes according to the list that it knew before its log was truncated. */
-    TRUNCATED_LIST_COUNTS(Source.LOOKING, "peer.count(state.roster());", ""),
+    TRUNCATED_LIST_COUNTS(Source.LOOKING, "peer.count(state.membership());", ""),
     /** A member counts while it is joining, or after it was removed. */
     ANY_FOLLOWER_COUNTS(
             Source.LEARNERS,
@@ -159,7 +159,7 @@ enum ProtocolBug {
     /** A leader raises the format while a member is away, which may return with an earlier release. */
     FORMAT_OF_THE_PRESENT(Source.CHANGES, "} else if (id != peer.config.self()) { return; }", "}"),
     /** A member of an earlier release gets records that it does not know. */
-    EARLIER_RELEASE_FOLLOWS(Source.CHANGES, "} else if (info.format() < roster.format()) {", "} else if (false) {"),
+    EARLIER_RELEASE_FOLLOWS(Source.CHANGES, "} else if (info.format() < membership.format()) {", "} else if (false) {"),
     /** A leader continues without a quorum. */
     SEAT_KEPT_WITHOUT_QUORUM(Source.LEADING, "if (now - quorumAt > peer.config.electionTicks()) {", "if (false) {");
 

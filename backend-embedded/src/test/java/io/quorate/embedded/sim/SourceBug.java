@@ -66,7 +66,7 @@ enum SourceBug {
     SNAPSHOT_LACKS_ITS_FIRST_PARTS(
             Check.CRASHES_OF_A_BUSY_STORAGE, Source.QUEUE, "if (snapshot.equals(discarded)) {", "if (false) {"),
     /** The protocol believes that the log has records which a snapshot has replaced. */
-    OUTLINE_IS_NOT_COMPACTED(Check.CRASHES_OF_A_BUSY_STORAGE, Source.QUEUE, "summary.compacted(point, base);", ""),
+    SUMMARY_IS_NOT_COMPACTED(Check.CRASHES_OF_A_BUSY_STORAGE, Source.QUEUE, "summary.compacted(point, base);", ""),
     /** The second newest snapshot is deleted, although it is needed if the newest one is damaged. */
     SECOND_SNAPSHOT_IS_DELETED(
             Check.CRASHES_OF_A_BUSY_STORAGE,
@@ -391,9 +391,11 @@ enum SourceBug {
             "return learner.isActive() && learner.voter &&",
             "return learner.isActive() &&"),
     /** A leader accepts a replaced disk. */
-    OLD_DISK_FOLLOWS(Check.ADMISSION, Source.CHANGES, "info.voter() && roster.isReplaced(id, info.disk())", "false"),
+    OLD_DISK_FOLLOWS(
+            Check.ADMISSION, Source.CHANGES, "info.voter() && membership.isReplaced(id, info.disk())", "false"),
     /** A disk takes part although its own log names another one. */
-    OLD_DISK_IGNORES_ITS_LOG(Check.ADMISSION, Source.LOOKING, "state.roster().isReplaced(self, state.disk())", "false"),
+    OLD_DISK_IGNORES_ITS_LOG(
+            Check.ADMISSION, Source.LOOKING, "state.membership().isReplaced(self, state.disk())", "false"),
     /** A leader changes the members before it has committed a record of its own epoch. */
     CHANGE_BEFORE_THE_EPOCH_IS_ESTABLISHED(
             Check.MEMBERS,

@@ -28,12 +28,12 @@ final class WrittenLog {
     }
 
     /** Returns the members and disks that count before a record, given those that count at the base. */
-    MembershipState rosterBefore(long index, MembershipState atBase) {
-        MembershipState roster = atBase;
+    MembershipState membershipBefore(long index, MembershipState atBase) {
+        MembershipState membership = atBase;
         for (LogRecord record : records) {
-            roster = record.index() < index ? roster.after(record) : roster;
+            membership = record.index() < index ? membership.after(record) : membership;
         }
-        return roster;
+        return membership;
     }
 
     /** Returns the last record of a type before an index, or {@code null} if there is none after the base. */

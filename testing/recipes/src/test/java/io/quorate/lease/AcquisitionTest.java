@@ -175,6 +175,6 @@ final class AcquisitionTest {
                 onlyAtOnce,
                 callbacks,
                 WaitQueue.Observer.NONE,
-                ownerships -> ownerships.isPresent() ? "granted" : "nothing");
+                grantedTickets -> grantedTickets.isPresent() ? "granted" : "nothing");
     }
 }

@@ -67,7 +67,7 @@ final class GivenUpTest {
     }
 
     private Acquisition<String> acquisition(GrantRule rule, boolean onlyAtOnce) {
-        return acquisition(rule, onlyAtOnce, ownerships -> "granted");
+        return acquisition(rule, onlyAtOnce, grantedTickets -> "granted");
     }
 
     private <T> Acquisition<T> acquisition(
@@ -163,7 +163,8 @@ final class GivenUpTest {
         acquisition(
                         GrantRule.FIRST_ONLY,
                         false,
-                        ownerships -> lease[0] = ownerships.orElseThrow().get(0))
+                        grantedTickets ->
+                                lease[0] = grantedTickets.orElseThrow().get(0))
                 .begin();
         session.ticket(0, QUEUE, 1);
         assertThat(lease[0].isHeld()).isTrue();

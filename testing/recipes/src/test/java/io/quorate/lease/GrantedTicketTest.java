@@ -25,7 +25,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests that an ownership leaves nothing on the event loop of its session. */
+/** Tests that a granted ticket leaves nothing on the event loop of its session. */
 final class GrantedTicketTest {
 
     private static final Key QUEUE = Key.of("/locks/orders");
@@ -40,13 +40,13 @@ final class GrantedTicketTest {
 
     /** A busy lock would otherwise keep every lease of the last seconds in memory. */
     @Test
-    void releasedOwnershipKeepsNoTimer() {
+    void releasedTicketKeepsNoTimer() {
         Session session = fixture.await(fixture.backend()
                 .open(SessionOptions.builder("a")
                         .timeout(fixture.sessionTimeout())
                         .build()));
         Ticket ticket = fixture.await(session.enqueue(Key.of("queue"), "x", null));
-        GrantedTicket ownership = new GrantedTicket(
+        GrantedTicket grantedTicket = new GrantedTicket(
                 "a lock",
                 counting(session),
                 ticket,
@@ -54,10 +54,10 @@ final class GrantedTicketTest {
                 Runnable::run,
                 ScriptedQueues::withoutWaiting,
                 cause -> {});
-        session.eventLoop().execute(() -> ownership.start(() -> {}, () -> {}));
+        session.eventLoop().execute(() -> grantedTicket.start(() -> {}, () -> {}));
         fixture.eventually(() -> timers == 1, "the deadline is awaited");
 
-        fixture.await(ownership.closeAsync());
+        fixture.await(grantedTicket.closeAsync());
 
         assertThat(timers).isZero();
     }
@@ -67,43 +67,43 @@ final class GrantedTicketTest {
      * between.
      */
     @Test
-    void failFastOwnershipEndsWithTheStateOfTheSession() {
+    void failFastLeaseEndsWithTheStateOfTheSession() {
         ScriptedSession session = new ScriptedSession();
-        GrantedTicket ownership = owned(session, SuspensionPolicy.FAIL_FAST);
-        assertThat(ownership.isHeld()).isTrue();
+        GrantedTicket grantedTicket = owned(session, SuspensionPolicy.FAIL_FAST);
+        assertThat(grantedTicket.isHeld()).isTrue();
 
         session.silently(SessionState.SUSPENDED);
-        assertThat(ownership.isHeld()).isFalse();
+        assertThat(grantedTicket.isHeld()).isFalse();
         session.silently(SessionState.CONNECTED);
-        assertThat(ownership.isHeld()).as("lost is lost").isFalse();
+        assertThat(grantedTicket.isHeld()).as("lost is lost").isFalse();
     }
 
     @Test
-    void ownershipEndsWithTheSessionEvenIfItsProofLastsLonger() {
+    void leaseEndsWithTheSessionEvenIfItsProofLastsLonger() {
         for (SessionState end : List.of(SessionState.EXPIRED, SessionState.CLOSED)) {
             ScriptedSession session = new ScriptedSession();
-            GrantedTicket ownership = owned(session, SuspensionPolicy.UNTIL_DEADLINE);
+            GrantedTicket grantedTicket = owned(session, SuspensionPolicy.UNTIL_DEADLINE);
 
             session.silently(end);
 
-            assertThat(ownership.isHeld()).isFalse();
-            assertThat(ownership.remaining()).isZero();
-            assertThatThrownBy(ownership::ensureHeld).isInstanceOf(OwnershipLostException.class);
+            assertThat(grantedTicket.isHeld()).isFalse();
+            assertThat(grantedTicket.remaining()).isZero();
+            assertThatThrownBy(grantedTicket::ensureHeld).isInstanceOf(OwnershipLostException.class);
         }
     }
 
     @Test
-    void ownershipWhoseProofHasEndedIsLostEvenIfALaterProofArrives() {
+    void leaseWhoseProofHasEndedIsLostEvenIfALaterProofArrives() {
         ScriptedSession session = new ScriptedSession();
-        GrantedTicket ownership = owned(session, SuspensionPolicy.UNTIL_DEADLINE);
+        GrantedTicket grantedTicket = owned(session, SuspensionPolicy.UNTIL_DEADLINE);
 
         session.proven = false;
-        assertThat(ownership.isHeld()).isFalse();
+        assertThat(grantedTicket.isHeld()).isFalse();
         session.proven = true;
 
-        assertThat(ownership.isHeld()).isFalse();
+        assertThat(grantedTicket.isHeld()).isFalse();
         assertThat(session.dequeued).isEmpty();
-        ownership.close();
+        grantedTicket.close();
         assertThat(session.dequeued)
                 .containsExactly(ScriptedSession.place(QUEUE, 0).key());
     }
@@ -111,35 +111,35 @@ final class GrantedTicketTest {
     @Test
     void leaseEndsExactlyAtItsDeadline() {
         ScriptedSession session = new ScriptedSession();
-        GrantedTicket ownership = owned(session, SuspensionPolicy.UNTIL_DEADLINE);
+        GrantedTicket grantedTicket = owned(session, SuspensionPolicy.UNTIL_DEADLINE);
 
         session.nanos = session.provenUntilNanos() - 1;
-        assertThat(ownership.remaining()).isEqualTo(Duration.ofNanos(1));
+        assertThat(grantedTicket.remaining()).isEqualTo(Duration.ofNanos(1));
         session.nanos++;
 
-        assertThat(ownership.isHeld()).isFalse();
+        assertThat(grantedTicket.isHeld()).isFalse();
     }
 
     @Test
     void firstCheckAfterTheSessionsEndNamesTheCause() {
         ScriptedSession session = new ScriptedSession();
-        GrantedTicket ownership = owned(session, SuspensionPolicy.UNTIL_DEADLINE);
+        GrantedTicket grantedTicket = owned(session, SuspensionPolicy.UNTIL_DEADLINE);
 
         session.silently(SessionState.EXPIRED);
 
-        assertThatThrownBy(ownership::ensureHeld).hasMessageContaining("the session expired");
+        assertThatThrownBy(grantedTicket::ensureHeld).hasMessageContaining("the session expired");
     }
 
     @Test
     void leaseIsLostIfItsEventLoopHasStopped() {
         ScriptedSession session = new ScriptedSession();
-        GrantedTicket ownership = owned(session, SuspensionPolicy.UNTIL_DEADLINE);
+        GrantedTicket grantedTicket = owned(session, SuspensionPolicy.UNTIL_DEADLINE);
         session.isStopped = true;
 
-        ownership.start(() -> {}, () -> {});
+        grantedTicket.start(() -> {}, () -> {});
 
-        assertThat(ownership.lossCause()).contains(Lease.LossCause.SESSION_CLOSED);
-        assertThat(ownership.closeAsync()).isCompleted();
+        assertThat(grantedTicket.lossCause()).contains(Lease.LossCause.SESSION_CLOSED);
+        assertThat(grantedTicket.closeAsync()).isCompleted();
     }
 
     @Test
@@ -151,10 +151,10 @@ final class GrantedTicketTest {
                 return closed;
             }
         };
-        GrantedTicket ownership = owned(session, SuspensionPolicy.UNTIL_DEADLINE);
+        GrantedTicket grantedTicket = owned(session, SuspensionPolicy.UNTIL_DEADLINE);
         AtomicBoolean isRemoved = new AtomicBoolean();
-        ownership.start(() -> {}, () -> isRemoved.set(true));
-        CompletableFuture<Void> released = ownership.closeAsync();
+        grantedTicket.start(() -> {}, () -> isRemoved.set(true));
+        CompletableFuture<Void> released = grantedTicket.closeAsync();
 
         session.removals.get(0).completeExceptionally(new SessionClosedException(ScriptedSession.ID));
         assertThat(released).isNotDone();
@@ -167,32 +167,32 @@ final class GrantedTicketTest {
     @Test
     void cancelledReleaseDoesNotAffectOtherCallers() {
         ScriptedSession session = new ScriptedSession();
-        GrantedTicket ownership = owned(session, SuspensionPolicy.UNTIL_DEADLINE);
+        GrantedTicket grantedTicket = owned(session, SuspensionPolicy.UNTIL_DEADLINE);
 
-        ownership.closeAsync().cancel(false);
+        grantedTicket.closeAsync().cancel(false);
 
-        assertThat(ownership.closeAsync()).isNotDone();
+        assertThat(grantedTicket.closeAsync()).isNotDone();
     }
 
     @Test
     void onlyTheHolderMayShareItsTicket() {
         ScriptedSession session = new ScriptedSession();
-        GrantedTicket ownership = owned(session, SuspensionPolicy.UNTIL_DEADLINE);
+        GrantedTicket grantedTicket = owned(session, SuspensionPolicy.UNTIL_DEADLINE);
 
-        ownership.share(TicketNote.ownedBy("a"));
+        grantedTicket.share(TicketNote.ownedBy("a"));
 
-        assertThat(session.committed.get(0).guards()).containsExactly(ownership.guard());
+        assertThat(session.committed.get(0).guards()).containsExactly(grantedTicket.guard());
     }
 
     @Test
     void releasedLeaseReceivesNoRevocationRequest() {
         ScriptedSession session = new ScriptedSession();
-        GrantedTicket ownership = owned(session, SuspensionPolicy.UNTIL_DEADLINE);
+        GrantedTicket grantedTicket = owned(session, SuspensionPolicy.UNTIL_DEADLINE);
         List<Object> requests = new ArrayList<>();
-        ownership.onRevokeRequested(requests::add);
+        grantedTicket.onRevokeRequested(requests::add);
         session.atOnce = false;
 
-        ownership.close();
+        grantedTicket.close();
         session.termsAre(
                 Revocation.key(QUEUE),
                 new Revocation(100, "b", "urgent").toBytes().utf8());
@@ -203,10 +203,10 @@ final class GrantedTicketTest {
     @Test
     void forwardingLeaseEndsWithItsDelegate() {
         ScriptedSession session = new ScriptedSession();
-        GrantedTicket ownership = owned(session, SuspensionPolicy.UNTIL_DEADLINE);
-        Lease forwarding = new ForwardingLease("a printer", ownership) {};
+        GrantedTicket grantedTicket = owned(session, SuspensionPolicy.UNTIL_DEADLINE);
+        Lease forwarding = new ForwardingLease("a printer", grantedTicket) {};
 
-        ownership.close();
+        grantedTicket.close();
 
         assertThatThrownBy(forwarding::ensureHeld).isInstanceOf(OwnershipLostException.class);
     }

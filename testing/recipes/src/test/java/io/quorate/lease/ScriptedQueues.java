@@ -54,7 +54,7 @@ abstract class ScriptedQueues {
 
         @Override
         GrantedTicket own(Ticket granted) {
-            GrantedTicket ownership = new GrantedTicket(
+            GrantedTicket grantedTicket = new GrantedTicket(
                     "a lock",
                     session,
                     granted,
@@ -62,12 +62,12 @@ abstract class ScriptedQueues {
                     Runnable::run,
                     ScriptedQueues::withoutWaiting,
                     cause -> {});
-            owned.add(ownership);
-            return ownership;
+            owned.add(grantedTicket);
+            return grantedTicket;
         }
 
         @Override
-        void granted(GrantedTicket ownership) {
+        void granted(GrantedTicket grantedTicket) {
             events.add("granted");
         }
 

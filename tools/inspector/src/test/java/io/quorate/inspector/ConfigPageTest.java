@@ -81,7 +81,7 @@ final class ConfigPageTest extends PageInBrowser {
         assertThat(control("Publish").isEnabled()).as("after a refusal").isFalse();
         awaitText(".editor", "Hidden: it is a secret");
         assertThat(field("Value of gateway").getDomProperty("value")).isEmpty();
-        look("config-check", 1360, 900, "light");
+        saveScreenshot("config-check", 1360, 900, "light");
         click("For a later release");
         click("Check");
         awaitText(".answers", "3 of 3 instances accept it");
@@ -178,7 +178,7 @@ final class ConfigPageTest extends PageInBrowser {
             awaitText(".rollout .reason", "withdrawn: shop-1 is unhealthy: the breaker 'payments' is open");
             awaitText("tbody", "3 of 3");
             assertThat(service.discounts()).containsExactly(5, 5, 5);
-            look("config-rollout", 1360, 800, "light");
+            saveScreenshot("config-rollout", 1360, 800, "light");
 
             publisher.rollOutAsync(
                     ConfigUpdate.create().set("discount", "6").by("pipeline"),

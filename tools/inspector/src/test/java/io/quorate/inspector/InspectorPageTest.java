@@ -127,7 +127,7 @@ final class InspectorPageTest extends PageInBrowser {
         browser.findElement(By.cssSelector("tbody tr")).click();
         await().atMost(WAIT_LIMIT).until(() -> text().contains("shop-1 with token " + lease.token()));
         assertThat(text()).contains("it hangs", "stated, not proven");
-        look("audit", 1280, 720, "light");
+        saveScreenshot("audit", 1280, 720, "light");
     }
 
     /** With {@code -Dscreenshots}, leaves a screenshot of each page in {@code target/pages}. */
@@ -186,12 +186,12 @@ final class InspectorPageTest extends PageInBrowser {
             await().atMost(WAIT_LIMIT)
                     .ignoreException(StaleElementReferenceException.class)
                     .until(() -> hasChart(40));
-            look("locks", 1360, 720, "light");
+            saveScreenshot("locks", 1360, 720, "light");
             show("section=CIRCUIT_BREAKER&item=deliveries");
             await().atMost(WAIT_LIMIT)
                     .ignoreException(StaleElementReferenceException.class)
                     .until(() -> hasChart(40) && text().contains("deliveries"));
-            look("breakers", 1360, 720, "dark");
+            saveScreenshot("breakers", 1360, 720, "dark");
             awaitText("tbody", "open on 4 instances");
             awaitText("aside", "rejects calls");
             resize(390, 640, "light");
@@ -201,10 +201,10 @@ final class InspectorPageTest extends PageInBrowser {
             await().atMost(WAIT_LIMIT)
                     .until(() ->
                             browser.findElements(By.cssSelector(".problems")).size() == 5);
-            look("phone", 390, 640, "light");
+            saveScreenshot("phone", 390, 640, "light");
             show("section=CONFIG&item=shop%2Flimits");
             await().atMost(WAIT_LIMIT).until(() -> text().contains("limit: the value is not an int"));
-            look("configurations", 1360, 720, "light");
+            saveScreenshot("configurations", 1360, 720, "light");
         }
     }
 

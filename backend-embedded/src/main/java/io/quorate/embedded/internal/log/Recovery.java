@@ -78,16 +78,16 @@ final class Recovery {
 
     /** Sets all files aside, and leaves a directory with a new incarnation, no data and no vote. */
     static void quarantine(Disk disk, StorageConfig config) throws IOException {
-        StagedFileSwap replacement = new StagedFileSwap(disk);
-        replacement.discardStaged();
+        StagedFileSwap swap = new StagedFileSwap(disk);
+        swap.discardStaged();
         Meta old = MetaStore.read(disk, config.newestFormat()).newest();
         long oldIncarnation = old == null ? 0 : old.identity().incarnation();
         Identity identity = newIdentity(config, oldIncarnation);
-        replacement.stageMeta(
+        swap.stageMeta(
                 old == null
                         ? Meta.first(identity, VotingStatus.AMNESIAC)
                         : old.onNewDisk(identity, VotingStatus.AMNESIAC));
-        replacement.replace(oldIncarnation);
+        swap.replace(oldIncarnation);
     }
 
     private static Identity newIdentity(StorageConfig config, long oldIncarnation) {

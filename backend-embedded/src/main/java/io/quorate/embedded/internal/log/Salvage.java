@@ -55,9 +55,9 @@ final class Salvage {
     }
 
     Kept run(LongSupplier newIncarnation) throws IOException {
-        StagedFileSwap replacement = new StagedFileSwap(disk);
-        replacement.resume();
-        replacement.discardStaged();
+        StagedFileSwap swap = new StagedFileSwap(disk);
+        swap.resume();
+        swap.discardStaged();
         try {
             Meta meta = MetaStore.read(disk, ZabConfig.NEWEST_FORMAT).newest();
             Identity old = meta != null ? meta.identity() : ownerOfFiles();
@@ -69,8 +69,8 @@ final class Salvage {
                 copySnapshot(snapshot, identity);
             }
             copyRecords(best, identity);
-            replacement.stageMeta(metaOf(meta, identity, best.end()));
-            replacement.replace(old.incarnation());
+            swap.stageMeta(metaOf(meta, identity, best.end()));
+            swap.replace(old.incarnation());
             return new Kept(identity, snapshot, best.start().index() + 1, best.end());
         } finally {
             for (Segment segment : opened) {

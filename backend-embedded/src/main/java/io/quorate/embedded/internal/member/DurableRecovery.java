@@ -32,8 +32,8 @@ import java.util.stream.IntStream;
  * <p>It also keeps the marker files (<i>notes</i>) outside the log up to date, which must survive damage to the log:
  * whether the member has taken part in a cluster, whether the members have changed, and whether it is the only voter.
  * The only voter refuses to start with damaged or lost files, whereas any other member starts empty and copies from its
- * leader. The <i>roster</i> is the list of members, their disks and the format, as the log records them. Its list is
- * empty until a record changes the initial members. Confined to the storage's thread.
+ * leader. The {@link MembershipState} is the list of members, their disks and the format, as the log records them. Its
+ * list is empty until a record changes the initial members. Confined to the storage's thread.
  */
 class DurableRecovery {
 
@@ -66,7 +66,7 @@ class DurableRecovery {
             noteMemberList(storage);
             noteStart(storage, config.bootstrap());
             LogPoint point = storage.newestSnapshot().map(SnapshotInfo::point).orElse(LogPoint.GENESIS);
-            // The roster is a part of the state, so read() adds it later.
+            // The membership is a part of the state, so read() adds it later.
             StorageSummary summary = new StorageSummary(
                     storage.promise(), point, storage.meta().identity().incarnation());
             return new Found(storage, summary, damage(storage));
@@ -140,9 +140,9 @@ class DurableRecovery {
         long first = newest.map(SnapshotInfo::lastIndex).orElse(0L) + 1;
         long end = storage.log().end().index();
         List<LogRecord> records = storage.log().read(first, end, Long.MAX_VALUE);
-        found.summary().begunWith(complete(state.roster()));
+        found.summary().begunWith(complete(state.membership()));
         found.summary().appended(records);
-        MemberList members = found.summary().state().roster().members();
+        MemberList members = found.summary().state().membership().members();
         if (!members.members().isEmpty()) {
             // The process may have died before it could note this.
             ensemble.noteOnlyVoter(member, members.voters().equals(Set.of(member)));
@@ -154,11 +154,11 @@ class DurableRecovery {
      * Fills in the initial members if the log never changed them, and the configuration names another number. With an
      * empty list, the protocol would count the configured members.
      */
-    MembershipState complete(MembershipState roster) {
-        if (!roster.members().members().isEmpty() || ensemble.initialMembers() == ensemble.countedMembers()) {
-            return roster;
+    MembershipState complete(MembershipState membership) {
+        if (!membership.members().members().isEmpty() || ensemble.initialMembers() == ensemble.countedMembers()) {
+            return membership;
         }
-        return new MembershipState(MemberList.of(ensemble.initialIds()), roster.disks(), roster.format());
+        return new MembershipState(MemberList.of(ensemble.initialIds()), membership.disks(), membership.format());
     }
 
     /** Notes outside the log whether records change the members or the format. Call this before they are durable. */
@@ -191,11 +191,11 @@ class DurableRecovery {
     /**
      * Notes outside the log whether a received snapshot changes the members or the format. Call it before installing.
      */
-    void note(MemberStorage storage, MembershipState roster) throws IOException {
-        if (!roster.members().members().isEmpty()) {
+    void note(MemberStorage storage, MembershipState membership) throws IOException {
+        if (!membership.members().members().isEmpty()) {
             ensemble.noteMembersChanged();
         }
-        storage.noteFormat(roster.format());
+        storage.noteFormat(membership.format());
     }
 
     static StateMachine load(MemberStorage storage, SnapshotInfo snapshot) throws IOException {

@@ -207,9 +207,9 @@ final class DurableStore implements MemberStore {
             LogPoint point = snapshot.point();
             SnapshotFileWriter writer =
                     fill(storage().beginReceiving(new SnapshotInfo(point, snapshot.digest())), snapshot.content());
-            recovery.note(storage(), snapshot.roster());
+            recovery.note(storage(), snapshot.membership());
             storage().install(writer);
-            summary.installed(point, recovery.complete(snapshot.roster()));
+            summary.installed(point, recovery.complete(snapshot.membership()));
             listener().completed(new StorageCompletion.SnapshotInstalled(roleNumber, point));
         };
         offer(new Install(

@@ -103,7 +103,7 @@ public final class EnsembleLoop implements Runnable, LoopDriver {
     private volatile long promisedUntil;
 
     // The lock guards the remaining fields.
-    private final LastingErrorDetector errors;
+    private final LastingErrorDetector errorDetector;
     private long nextTick;
 
     /** Whether a helper has run since the loop's thread last considered background work. */
@@ -120,7 +120,7 @@ public final class EnsembleLoop implements Runnable, LoopDriver {
         this.work = work;
         this.tickNanos = tickNanos;
         this.monotonicNanos = monotonicNanos;
-        this.errors = new LastingErrorDetector(tickNanos);
+        this.errorDetector = new LastingErrorDetector(tickNanos);
         this.nextTick = monotonicNanos.getAsLong() + tickNanos;
         this.wakesAt = nextTick;
         this.promisedUntil = nextTick - tickNanos;
@@ -277,7 +277,7 @@ public final class EnsembleLoop implements Runnable, LoopDriver {
      */
     private void continueAfter(Throwable failure) {
         try {
-            if (failure instanceof Error error && errors.add(monotonicNanos.getAsLong())) {
+            if (failure instanceof Error error && errorDetector.add(monotonicNanos.getAsLong())) {
                 work.halt(error);
             } else {
                 log.error("{} continues after a failure", thread.getName(), failure);

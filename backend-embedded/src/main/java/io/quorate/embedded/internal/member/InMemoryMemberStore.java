@@ -84,7 +84,7 @@ final class InMemoryMemberStore implements MemberStore {
         LogPoint point = received.point();
         parts.clear();
         log.restart(point);
-        summary.installed(point, received.roster());
+        summary.installed(point, received.membership());
         snapshot = point;
         content = received.content();
         done(new StorageCompletion.SnapshotInstalled(roleNumber, point));

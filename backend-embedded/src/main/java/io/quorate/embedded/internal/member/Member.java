@@ -60,7 +60,7 @@ public final class Member {
      * The members, their disks and the format in the applied state, as of the last tick. Its list is empty until the
      * log changes the members, and {@code members} has the configured ones until then.
      */
-    private MembershipState roster = MembershipState.EMPTY;
+    private MembershipState membership = MembershipState.EMPTY;
 
     private MemberList members;
     private int size;
@@ -194,21 +194,21 @@ public final class Member {
         }
     }
 
-    private void noteRoster() {
-        MembershipState before = roster;
-        roster = replica.state().roster();
-        if (!roster.members().members().equals(before.members().members())
-                || !roster.members().banned().equals(before.members().banned())) {
-            members = roster.members();
+    private void noteMembership() {
+        MembershipState before = membership;
+        membership = replica.state().membership();
+        if (!membership.members().members().equals(before.members().members())
+                || !membership.members().banned().equals(before.members().banned())) {
+            members = membership.members();
             size = members.voters().size();
             heap.forgetOthersThan(members.members().keySet());
             connected().forEach(other -> sessionService.introduceMembers(links.to(other)));
             log.info("member {} knows that the members are {}", id(), members);
         }
-        if (roster.format() != before.format()) {
+        if (membership.format() != before.format()) {
             log.info(
                     "all members know format {}: member {} cannot return to a release that does not know it",
-                    roster.format(),
+                    membership.format(),
                     id());
         }
     }
@@ -370,7 +370,7 @@ public final class Member {
             disk.tick();
             heap.tick();
             snapshots.tick();
-            noteRoster();
+            noteMembership();
             if (sessionService.isServing()) {
                 exclusion = Optional.empty();
             }
@@ -399,8 +399,8 @@ public final class Member {
         replica.recovered(recovered);
         damage = recovered.damage();
         voter = recovered.state().promise().voter();
-        learn(recovered.state().roster().members());
-        noteRoster();
+        learn(recovered.state().membership().members());
+        noteMembership();
         LogPoint snapshot = recovered.state().snapshot();
         snapshots.restartFrom(snapshot);
         lifecycle = Lifecycle.RUNNING;

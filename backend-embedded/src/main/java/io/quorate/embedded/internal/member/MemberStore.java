@@ -40,9 +40,9 @@ public interface MemberStore {
      * A snapshot that another member has sent.
      *
      * @param digest the digest of the state that it holds
-     * @param roster the members and their admitted disks at that point
+     * @param membership the members and their admitted disks at that point
      */
-    record Received(LogPoint point, long digest, MembershipState roster, List<byte[]> content) {}
+    record Received(LogPoint point, long digest, MembershipState membership, List<byte[]> content) {}
 
     /**
      * Consecutive chunks of a snapshot.

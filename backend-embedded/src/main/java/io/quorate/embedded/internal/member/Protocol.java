@@ -218,8 +218,8 @@ final class Protocol implements Effects, CatchUpTransfers.Host {
         }
         receiver.setHolding(true);
         StateMachine state = replica.install(point, content);
-        member.learn(state.roster().members());
-        store.install(roleNumber, new MemberStore.Received(point, state.digest(), state.roster(), content));
+        member.learn(state.membership().members());
+        store.install(roleNumber, new MemberStore.Received(point, state.digest(), state.membership(), content));
     }
 
     @Override

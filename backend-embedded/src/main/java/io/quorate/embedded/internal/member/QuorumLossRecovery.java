@@ -74,9 +74,9 @@ public final class QuorumLossRecovery implements Closeable {
     public static QuorumLossRecovery open(EnsembleDisks disks, LongSupplier wallMillis) throws IOException {
         EnsembleDirectory directory = EnsembleDirectory.toRecover(disks);
         try {
-            QuorumLossRecovery survivor = new QuorumLossRecovery(directory, wallMillis);
-            survivor.readFurthest();
-            return survivor;
+            QuorumLossRecovery recovery = new QuorumLossRecovery(directory, wallMillis);
+            recovery.readFurthest();
+            return recovery;
         } catch (IOException | RuntimeException e) {
             directory.close();
             throw e;
@@ -126,7 +126,7 @@ public final class QuorumLossRecovery implements Closeable {
     private void apply(LogRecord record) {
         Txn txn = record.type() == RecordType.TXN ? TxnCodec.decode(ByteBuffer.wrap(record.payload())) : new Txn.NoOp();
         state.apply(record.index(), txn);
-        state.setRoster(state.roster().after(record));
+        state.setMembership(state.membership().after(record));
         if (txn instanceof Txn.Write write) {
             lastChangeMillis = Math.max(lastChangeMillis, write.timeMillis());
         }
@@ -181,13 +181,13 @@ public final class QuorumLossRecovery implements Closeable {
     public MemberList members() {
         SortedMap<Integer, MemberList.Entry> members = new TreeMap<>();
         members.put(id, new MemberList.Entry(MemberList.Part.VOTER, "", ""));
-        state.roster().members(directory.initialIds()).members().forEach((member, old) -> {
+        state.membership().members(directory.initialIds()).members().forEach((member, old) -> {
             MemberList.Part other = old.part() == MemberList.Part.OBSERVER ? old.part() : MemberList.Part.JOINING;
             members.put(
                     member,
                     new MemberList.Entry(member == id ? MemberList.Part.VOTER : other, old.address(), old.identity()));
         });
-        SortedSet<Integer> banned = new TreeSet<>(state.roster().members().banned());
+        SortedSet<Integer> banned = new TreeSet<>(state.membership().members().banned());
         banned.remove(id);
         return new MemberList(members, banned);
     }
@@ -200,10 +200,10 @@ public final class QuorumLossRecovery implements Closeable {
      */
     public void continueAt(long index, Op.Create auditRecord) throws IOException {
         // The empty map forgets which replacement disks the old cluster had admitted.
-        MembershipState roster =
-                new MembershipState(members(), Map.of(), state.roster().format());
+        MembershipState membership =
+                new MembershipState(members(), Map.of(), state.membership().format());
         StateMachine first =
-                new RecoveredClusterState(state).continueAt(index, wallMillis.getAsLong(), roster, auditRecord);
+                new RecoveredClusterState(state).continueAt(index, wallMillis.getAsLong(), membership, auditRecord);
         try (MemberStorage storage = storage(id, false)) {
             long epoch = Math.max(end.epoch(), storage.meta().acceptedEpoch()) + 1;
             // No log leads to this point, so the digest of the state stands in for the hash of the history.
@@ -212,7 +212,7 @@ public final class QuorumLossRecovery implements Closeable {
                 write(first, file);
                 // Mark the directory before the first change to the old data. It cannot start until endRecovery.
                 directory.beginRecovery(index);
-                storage.noteFormat(roster.format());
+                storage.noteFormat(membership.format());
                 // The log must not end in an epoch that the member has not accepted. Leader 0 is an unknown one.
                 storage.accept(new EpochPromise(epoch, 0, 0, true));
                 storage.install(file);

@@ -122,7 +122,7 @@ final class Replica {
     private void apply(LogRecord record, Txn txn) {
         state.apply(record.index(), txn);
         if (record.type() != RecordType.TXN) {
-            state.setRoster(state.roster().after(record));
+            state.setMembership(state.membership().after(record));
         }
     }
 

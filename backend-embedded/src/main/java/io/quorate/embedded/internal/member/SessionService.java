@@ -422,7 +422,7 @@ public final class SessionService {
 
     /** Sends the list of members to another member, unless it has never changed. That member may have been away. */
     void introduceMembers(long connection) {
-        MemberList members = state().roster().members();
+        MemberList members = state().membership().members();
         if (!members.members().isEmpty()) {
             links.send(connection, new PeerMessage.KnownMembers(member.applied(), members));
         }

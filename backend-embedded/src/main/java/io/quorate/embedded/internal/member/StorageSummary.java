@@ -12,9 +12,9 @@ import java.util.List;
 
 /**
  * Summarizes a member's storage without the records: the promised epoch, the last snapshot, where the log and each of
- * its epochs begin, where it ends, and the <i>roster</i>: the members, the disk of each that counts in quorums, and the
- * format. A {@link MemberStore} keeps it, and reports it to the ZAB protocol at the start and after each change of
- * role.
+ * its epochs begin, where it ends, and the {@link MembershipState}: the members, the disk of each that counts in
+ * quorums, and the format. A {@link MemberStore} keeps it, and reports it to the ZAB protocol at the start and after
+ * each change of role.
  *
  * <p>The store updates it only after an operation that a power cut cannot undo. Confined to the store's thread.
  */
@@ -32,9 +32,9 @@ final class StorageSummary {
     /** The number of the member's disk, which changes whenever its content is lost. */
     private final long disk;
 
-    private MembershipState rosterAtBase = MembershipState.EMPTY;
-    /** The records after the base that change the roster. They stay separate, because a truncation may undo them. */
-    private final List<LogRecord> rosterRecords = new ArrayList<>();
+    private MembershipState membershipAtBase = MembershipState.EMPTY;
+    /** The records after the base that change the membership. They stay separate: a truncation may undo them. */
+    private final List<LogRecord> membershipRecords = new ArrayList<>();
 
     /** Creates the summary of a storage with an empty log. */
     StorageSummary(EpochPromise promise, LogPoint snapshot, long disk) {
@@ -46,20 +46,20 @@ final class StorageSummary {
     }
 
     DurableState state() {
-        return new DurableState(promise, new History(base, epochStarts, end), snapshot, disk, roster());
+        return new DurableState(promise, new History(base, epochStarts, end), snapshot, disk, membership());
     }
 
-    private MembershipState roster() {
-        MembershipState roster = rosterAtBase;
-        for (LogRecord record : rosterRecords) {
-            roster = roster.after(record);
+    private MembershipState membership() {
+        MembershipState membership = membershipAtBase;
+        for (LogRecord record : membershipRecords) {
+            membership = membership.after(record);
         }
-        return roster;
+        return membership;
     }
 
     /** Sets the members and disks that counted at the snapshot. Call this before any later record is added. */
-    void begunWith(MembershipState roster) {
-        rosterAtBase = roster;
+    void begunWith(MembershipState membership) {
+        membershipAtBase = membership;
     }
 
     LogPoint snapshot() {
@@ -80,11 +80,11 @@ final class StorageSummary {
 
     void appended(List<LogRecord> records) {
         for (LogRecord record : records) {
-            // Each epoch begins with a NEWLEADER record. All other types but TXN change the roster.
+            // Each epoch begins with a NEWLEADER record. All other types but TXN change the membership.
             if (record.type() == RecordType.NEWLEADER) {
                 epochStarts.add(record.point());
             } else if (record.type() != RecordType.TXN) {
-                rosterRecords.add(record);
+                membershipRecords.add(record);
             }
         }
         if (!records.isEmpty()) {
@@ -96,24 +96,24 @@ final class StorageSummary {
     void truncated(LogPoint newEnd) {
         end = newEnd;
         epochStarts.removeIf(start -> start.index() > newEnd.index());
-        rosterRecords.removeIf(record -> record.index() > newEnd.index());
+        membershipRecords.removeIf(record -> record.index() > newEnd.index());
     }
 
-    void installed(LogPoint point, MembershipState roster) {
+    void installed(LogPoint point, MembershipState membership) {
         snapshot = point;
         base = point;
         end = point;
         epochStarts.clear();
-        rosterAtBase = roster;
-        rosterRecords.clear();
+        membershipAtBase = membership;
+        membershipRecords.clear();
     }
 
     void compacted(LogPoint newSnapshot, LogPoint newBase) {
         snapshot = newSnapshot;
         base = newBase;
         epochStarts.removeIf(start -> start.index() <= newBase.index());
-        while (!rosterRecords.isEmpty() && rosterRecords.get(0).index() <= newBase.index()) {
-            rosterAtBase = rosterAtBase.after(rosterRecords.remove(0));
+        while (!membershipRecords.isEmpty() && membershipRecords.get(0).index() <= newBase.index()) {
+            membershipAtBase = membershipAtBase.after(membershipRecords.remove(0));
         }
     }
 }

@@ -98,11 +98,11 @@ final class Digest {
     }
 
     /** Returns the hash of what the log says about an ensemble, 0 if it has changed nothing. */
-    static long roster(MembershipState roster) {
-        String members = roster.members().text();
+    static long membership(MembershipState membership) {
+        String members = membership.members().text();
         long sum = members.isEmpty() ? 0 : text(K12, members);
-        sum += roster.format() == ZabConfig.OLDEST_FORMAT ? 0 : mix(roster.format() * K12 + K11);
-        for (Map.Entry<Integer, Long> disk : roster.disks().entrySet()) {
+        sum += membership.format() == ZabConfig.OLDEST_FORMAT ? 0 : mix(membership.format() * K12 + K11);
+        for (Map.Entry<Integer, Long> disk : membership.disks().entrySet()) {
             sum += mix(disk.getKey() * K10 + disk.getValue() * K11);
         }
         return sum;

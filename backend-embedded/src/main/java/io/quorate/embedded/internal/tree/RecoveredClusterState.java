@@ -68,7 +68,7 @@ public final class RecoveredClusterState {
      *
      * @param index larger than {@link #highestRevision}
      */
-    public StateMachine continueAt(long index, long nowMillis, MembershipState roster, Op.Create auditRecord) {
+    public StateMachine continueAt(long index, long nowMillis, MembershipState membership, Op.Create auditRecord) {
         long last = state.appliedIndex();
         for (SessionRecord session : state.sessions.all()) {
             session.ephemerals.forEach(node -> tree.delete(last, node.path()));
@@ -87,7 +87,7 @@ public final class RecoveredClusterState {
         // Touch the root. A later recovery adds the time since the last change, and must count from this one.
         tree.update(index, nowMillis, new NodeChange.Updated(Paths.ROOT, tree.root.data()));
         create(auditRecord.key(), auditRecord.value(), index, nowMillis);
-        StateMachine continued = new StateMachine(index, tree, new SessionTable(), roster);
+        StateMachine continued = new StateMachine(index, tree, new SessionTable(), membership);
         continued.checkInvariants();
         return continued;
     }

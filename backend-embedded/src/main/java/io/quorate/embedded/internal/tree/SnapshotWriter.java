@@ -172,20 +172,20 @@ public final class SnapshotWriter implements AutoCloseable {
         output.octet(VERSION);
         output.number(index);
         output.fixed(state.digest());
-        MembershipState roster = state.roster();
-        roster.disks().forEach((member, disk) -> {
+        MembershipState membership = state.membership();
+        membership.disks().forEach((member, disk) -> {
             output.octet(DISK);
             output.number(member);
             output.fixed(disk);
         });
-        String members = roster.members().text();
+        String members = membership.members().text();
         if (!members.isEmpty()) {
             output.octet(MEMBERS);
             output.text(members);
         }
-        if (roster.format() != ZabConfig.OLDEST_FORMAT) {
+        if (membership.format() != ZabConfig.OLDEST_FORMAT) {
             output.octet(FORMAT);
-            output.number(roster.format());
+            output.number(membership.format());
         }
     }
 

@@ -42,7 +42,7 @@ public final class StateMachine {
 
     final ZnodeTree tree;
     final SessionTable sessions;
-    private MembershipState roster;
+    private MembershipState membership;
     private long appliedIndex;
     /** Counts the snapshots. Each marks the nodes that it has written with its number. */
     private int snapshots;
@@ -56,11 +56,11 @@ public final class StateMachine {
         tree.add(tree.root);
     }
 
-    StateMachine(long appliedIndex, ZnodeTree tree, SessionTable sessions, MembershipState roster) {
+    StateMachine(long appliedIndex, ZnodeTree tree, SessionTable sessions, MembershipState membership) {
         this.appliedIndex = appliedIndex;
         this.tree = tree;
         this.sessions = sessions;
-        this.roster = roster;
+        this.membership = membership;
     }
 
     // ---- changes
@@ -92,8 +92,8 @@ public final class StateMachine {
     }
 
     /** Replaces what the log says about the ensemble. Call this right after the record that changes it was applied. */
-    public void setRoster(MembershipState changed) {
-        roster = changed;
+    public void setMembership(MembershipState changed) {
+        membership = changed;
     }
 
     private void applyWrite(long index, Txn.Write write) {
@@ -169,7 +169,7 @@ public final class StateMachine {
 
     /** Returns the digest of the whole replicated state, including the index. */
     public long digest() {
-        return Hashes.mix(appliedIndex) + tree.digest() + sessions.digest() + Digest.roster(roster);
+        return Hashes.mix(appliedIndex) + tree.digest() + sessions.digest() + Digest.membership(membership);
     }
 
     /** Returns the number of nodes, including the root. */
@@ -183,8 +183,8 @@ public final class StateMachine {
     }
 
     /** Returns the ensemble's members, disks and format. The state keeps them, because old records are deleted. */
-    public MembershipState roster() {
-        return roster;
+    public MembershipState membership() {
+        return membership;
     }
 
     // ---- sessions

@@ -9,10 +9,10 @@ package io.quorate.embedded.internal.zab;
  * @param snapshot the point of the last snapshot, or the genesis; not before the base of the log
  * @param disk the number of the disk. A member gets a new number with a new disk, and when its disk has lost its
  *     content.
- * @param roster the members and their admitted disks according to the snapshot and the whole log after it
+ * @param membership the members and their admitted disks according to the snapshot and the whole log after it
  */
 public record DurableState(
-        EpochPromise promise, History history, LogPoint snapshot, long disk, MembershipState roster) {
+        EpochPromise promise, History history, LogPoint snapshot, long disk, MembershipState membership) {
 
     /** Checks that the log continues the snapshot. */
     public DurableState {

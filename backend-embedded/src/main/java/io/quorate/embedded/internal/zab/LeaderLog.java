@@ -22,7 +22,7 @@ final class LeaderLog {
     /** The point of the newest snapshot, which a learner gets if the log cannot bring it up to date. */
     private LogPoint snapshot;
 
-    private MembershipState roster;
+    private MembershipState membership;
     private StorageCompletion.DurableIndex durable;
 
     /** Records of the current step. */
@@ -36,7 +36,7 @@ final class LeaderLog {
         this.outline = state.history();
         this.end = outline.end();
         this.snapshot = state.snapshot();
-        this.roster = state.roster();
+        this.membership = state.membership();
         this.durable = durable;
     }
 
@@ -54,8 +54,8 @@ final class LeaderLog {
     }
 
     /** Returns the members and disks that count, including changes that are not yet durable or committed. */
-    MembershipState roster() {
-        return roster;
+    MembershipState membership() {
+        return membership;
     }
 
     /** Returns the last index on this member's disk. */
@@ -93,9 +93,9 @@ final class LeaderLog {
         undurable.add(record);
         end = record.point();
         if (type != RecordType.TXN) {
-            roster = roster.after(record);
-            // From now on, the peer's quorums consist of the voters in this roster.
-            peer.count(roster);
+            membership = membership.after(record);
+            // From now on, the peer's quorums consist of the voters in this membership.
+            peer.count(membership);
         }
         storageBusySince = Math.min(storageBusySince, peer.now);
     }

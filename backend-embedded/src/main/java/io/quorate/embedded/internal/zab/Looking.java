@@ -69,11 +69,12 @@ final class Looking extends Role {
     private void onSettled(StorageCompletion.Settled c) {
         state = c.state();
         durable = c.durable();
-        peer.count(state.roster());
+        peer.count(state.membership());
         int self = peer.config.self();
-        if (state.promise().voter() && state.roster().isReplaced(self, state.disk())) {
+        if (state.promise().voter() && state.membership().isReplaced(self, state.disk())) {
             peer.replaced(
-                    state.disk(), Objects.requireNonNull(state.roster().disks().get(self)));
+                    state.disk(),
+                    Objects.requireNonNull(state.membership().disks().get(self)));
             return;
         }
         // A snapshot that an earlier role requested may have replaced the state after that role ended.
@@ -87,7 +88,11 @@ final class Looking extends Role {
     void onSnapshotTaken(Event.SnapshotTaken e) {
         if (state != null) {
             state = new DurableState(
-                    state.promise(), state.history().compactedTo(e.base()), e.snapshot(), state.disk(), state.roster());
+                    state.promise(),
+                    state.history().compactedTo(e.base()),
+                    e.snapshot(),
+                    state.disk(),
+                    state.membership());
         }
     }
 

@@ -41,7 +41,7 @@ final class MemberChanges {
     }
 
     private MemberList members() {
-        MemberList logged = log.roster().members();
+        MemberList logged = log.membership().members();
         return logged.members().isEmpty() ? initial : logged;
     }
 
@@ -52,20 +52,21 @@ final class MemberChanges {
      *     not on the list
      */
     boolean mayFollow(int member, Message.FollowerInfo info, boolean established) {
-        MembershipState roster = log.roster();
+        MembershipState membership = log.membership();
         int id = ZabPeer.idOf(member);
         if (!members().members().containsKey(id)) {
             String reason = "is not on the ensemble's list of members: "
                     + members().whyBanned(id).orElse("it was removed, or not added yet. Stop it, or add it");
             refuse(member, established && isLastComplete() ? new Message.Excluded(reason) : null, reason);
-        } else if (info.format() < roster.format()) {
-            String reason = "runs an earlier release, which does not know the ensemble's format " + roster.format()
+        } else if (info.format() < membership.format()) {
+            String reason = "runs an earlier release, which does not know the ensemble's format " + membership.format()
                     + ": start the newer release again";
             refuse(member, new Message.Excluded(reason), reason);
-        } else if (info.voter() && roster.isReplaced(id, info.disk())) {
+        } else if (info.voter() && membership.isReplaced(id, info.disk())) {
             refuse(
                     member,
-                    new Message.Replaced(Objects.requireNonNull(roster.disks().get(id)), log.end()),
+                    new Message.Replaced(
+                            Objects.requireNonNull(membership.disks().get(id)), log.end()),
                     "its disk was replaced");
         } else {
             return true;
@@ -186,7 +187,7 @@ final class MemberChanges {
                 return;
             }
         }
-        if (common > log.roster().format()) {
+        if (common > log.membership().format()) {
             log.append(RecordType.FORMAT, MembershipState.payloadOf(common), null);
         }
     }

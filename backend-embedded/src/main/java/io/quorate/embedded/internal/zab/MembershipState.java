@@ -30,7 +30,7 @@ public record MembershipState(MemberList members, Map<Integer, Long> disks, int 
         disks = Collections.unmodifiableMap(new TreeMap<>(disks));
     }
 
-    /** Returns this roster after a record of the log. */
+    /** Returns this state after a record of the log. */
     public MembershipState after(LogRecord record) {
         return switch (record.type()) {
             case NEWLEADER, TXN -> this;

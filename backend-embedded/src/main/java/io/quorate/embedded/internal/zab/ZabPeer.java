@@ -334,8 +334,8 @@ public final class ZabPeer {
     }
 
     /** Replaces the quorum by the voters that this member's log names. */
-    void count(MembershipState roster) {
-        quorum = new Quorum(roster.members(config.members()).voters());
+    void count(MembershipState membership) {
+        quorum = new Quorum(membership.members(config.members()).voters());
     }
 
     static int idOf(int member) {

@@ -422,7 +422,7 @@ final class ClientConnection {
     private long cost(int type, ByteBuffer unread) {
         return clients.member()
                 .map(member -> new ClientTreeView(member.state(), identities.subtrees()))
-                .map(nodes -> ClientRead.cost(type, new RecordInput(unread.duplicate()), nodes))
+                .map(tree -> ClientRead.cost(type, new RecordInput(unread.duplicate()), tree))
                 .orElse(0L);
     }
 
@@ -431,8 +431,8 @@ final class ClientConnection {
         if (member.isEmpty()) {
             return ErrorCode.RUNTIME_INCONSISTENCY;
         }
-        ClientTreeView nodes = new ClientTreeView(member.get().state(), sender.subtrees());
-        return new ClientRead(this, sender, clients.watches(), nodes).answer(type, input, output);
+        ClientTreeView tree = new ClientTreeView(member.get().state(), sender.subtrees());
+        return new ClientRead(this, sender, clients.watches(), tree).answer(type, input, output);
     }
 
     private void write(Exchange exchange, int type, RecordInput input) {

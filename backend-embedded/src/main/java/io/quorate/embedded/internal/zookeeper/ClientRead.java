@@ -26,18 +26,18 @@ final class ClientRead {
     private final ClientConnection client;
     private final Identities identities;
     private final PortWatches watches;
-    private final ClientTreeView nodes;
+    private final ClientTreeView tree;
 
     /**
      * Creates the handler of one request.
      *
      * @param identities the client's identities when it sent the request, and the subtrees to which they admit it
      */
-    ClientRead(ClientConnection client, Identities identities, PortWatches watches, ClientTreeView nodes) {
+    ClientRead(ClientConnection client, Identities identities, PortWatches watches, ClientTreeView tree) {
         this.client = client;
         this.identities = identities;
         this.watches = watches;
-        this.nodes = nodes;
+        this.tree = tree;
     }
 
     /** Returns whether {@link #answer} knows the requests of a type. */
@@ -66,26 +66,26 @@ final class ClientRead {
      * Estimates the work of a read in the bytes that it examines. A read that may visit many nodes counts as the
      * largest reply.
      */
-    static long cost(int type, RecordInput input, ClientTreeView nodes) {
+    static long cost(int type, RecordInput input, ClientTreeView tree) {
         return switch (type) {
             case OpCode.MULTI_READ,
                     OpCode.GET_EPHEMERALS,
                     OpCode.GET_ALL_CHILDREN_NUMBER,
                     OpCode.SET_WATCHES,
                     OpCode.SET_WATCHES_2 -> MAX_MULTI_BYTES;
-            case OpCode.EXISTS, OpCode.GET_ACL -> cost(input, nodes, stat -> 0);
-            case OpCode.GET_DATA -> cost(input, nodes, Stat::dataLength);
+            case OpCode.EXISTS, OpCode.GET_ACL -> cost(input, tree, stat -> 0);
+            case OpCode.GET_DATA -> cost(input, tree, Stat::dataLength);
             case OpCode.GET_CHILDREN, OpCode.GET_CHILDREN_2 ->
-                cost(input, nodes, stat -> (long) NAME_BYTES * stat.children());
+                cost(input, tree, stat -> (long) NAME_BYTES * stat.children());
             default -> 0;
         };
     }
 
-    private static long cost(RecordInput input, ClientTreeView nodes, ToLongFunction<Stat> content) {
+    private static long cost(RecordInput input, ClientTreeView tree, ToLongFunction<Stat> content) {
         try {
             String path = input.text();
-            return nodes.stat(path)
-                    .map(stat -> content.applyAsLong(stat) + nodes.access(path).sizeInBytes())
+            return tree.stat(path)
+                    .map(stat -> content.applyAsLong(stat) + tree.access(path).sizeInBytes())
                     .orElse(0L);
         } catch (MalformedDataException e) {
             // The answer reports the error.
@@ -105,8 +105,8 @@ final class ClientRead {
             case OpCode.GET_EPHEMERALS -> ephemerals(input.text(), output);
             case OpCode.GET_ALL_CHILDREN_NUMBER -> descendants(input.text(), output);
             case OpCode.WHO_AM_I -> whoAmI(output);
-            case OpCode.SET_WATCHES -> watches.set(input, false, client, nodes);
-            case OpCode.SET_WATCHES_2 -> watches.set(input, true, client, nodes);
+            case OpCode.SET_WATCHES -> watches.set(input, false, client, tree);
+            case OpCode.SET_WATCHES_2 -> watches.set(input, true, client, tree);
             case OpCode.ADD_WATCH -> watches.add(input, output, client);
             case OpCode.CHECK_WATCHES -> watches.check(input, client);
             case OpCode.REMOVE_WATCHES -> watches.remove(input, client);
@@ -139,20 +139,20 @@ final class ClientRead {
         } else if (found.isEmpty()) {
             return ErrorCode.NO_NODE;
         }
-        return identities.may(permissions, nodes.access(path)) ? ErrorCode.OK : ErrorCode.NO_AUTH;
+        return identities.may(permissions, tree.access(path)) ? ErrorCode.OK : ErrorCode.NO_AUTH;
     }
 
     private int stat(String path, RecordOutput output) {
-        Optional<Stat> found = nodes.stat(path);
+        Optional<Stat> found = tree.stat(path);
         found.ifPresent(output::stat);
         return check(path, found, AccessList.READ);
     }
 
     private int data(String path, boolean watch, RecordOutput output) {
-        Optional<Stat> found = nodes.stat(path);
+        Optional<Stat> found = tree.stat(path);
         int error = check(path, found, AccessList.READ);
         if (error == ErrorCode.OK) {
-            output.buffer(nodes.data(path));
+            output.buffer(tree.data(path));
             output.stat(found.orElseThrow());
             if (watch) {
                 watches.watchData(path, client);
@@ -162,10 +162,10 @@ final class ClientRead {
     }
 
     private int children(String path, boolean watch, boolean withStat, RecordOutput output) {
-        Optional<Stat> found = nodes.stat(path);
+        Optional<Stat> found = tree.stat(path);
         int error = check(path, found, AccessList.READ);
         if (error == ErrorCode.OK) {
-            output.texts(nodes.children(path));
+            output.texts(tree.children(path));
             if (withStat) {
                 output.stat(found.orElseThrow());
             }
@@ -178,10 +178,10 @@ final class ClientRead {
 
     /** Only clients that may change the access list see the hashes of the passwords in it. */
     private int acl(String path, RecordOutput output) {
-        Optional<Stat> found = nodes.stat(path);
+        Optional<Stat> found = tree.stat(path);
         int error = check(path, found, AccessList.READ | AccessList.ADMIN);
         if (error == ErrorCode.OK) {
-            AccessList access = nodes.access(path);
+            AccessList access = tree.access(path);
             boolean admin = identities.may(AccessList.ADMIN, access);
             output.access(access.grants().stream()
                     .map(grant -> admin
@@ -218,16 +218,16 @@ final class ClientRead {
 
     private int ephemerals(String prefix, RecordOutput output) {
         boolean all = prefix.isBlank() || prefix.trim().equals("/");
-        List<String> paths = nodes.ephemerals(client.session());
+        List<String> paths = tree.ephemerals(client.session());
         output.texts(
                 paths.stream().filter(path -> all || path.startsWith(prefix)).toList());
         return ErrorCode.OK;
     }
 
     private int descendants(String path, RecordOutput output) {
-        int error = check(path, nodes.stat(path), AccessList.READ);
+        int error = check(path, tree.stat(path), AccessList.READ);
         if (error == ErrorCode.OK) {
-            output.int32(nodes.descendants(path));
+            output.int32(tree.descendants(path));
         }
         return error;
     }

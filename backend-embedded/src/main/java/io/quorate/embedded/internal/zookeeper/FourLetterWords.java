@@ -109,15 +109,15 @@ record FourLetterWords(MemberClients clients, ClientConnection caller) {
     }
 
     private WatchListing watchListing(Member member) {
-        ClientTreeView nodes =
+        ClientTreeView tree =
                 new ClientTreeView(member.state(), caller.identities().subtrees());
-        return new WatchListing(clients.watches().tables(), path -> mayFind(path, nodes));
+        return new WatchListing(clients.watches().tables(), path -> mayFind(path, tree));
     }
 
     /** Lists the sessions of the clients of ports, and those of their nodes that the caller could list and read. */
     private String sessions(Member member) {
         Identities identities = caller.identities();
-        ClientTreeView nodes = new ClientTreeView(member.state(), identities.subtrees());
+        ClientTreeView tree = new ClientTreeView(member.state(), identities.subtrees());
         StringBuilder sessions = new StringBuilder("SessionTracker dump:\n");
         StringBuilder owned = new StringBuilder("ephemeral nodes dump:\n");
         long examined = 0;
@@ -126,11 +126,11 @@ record FourLetterWords(MemberClients clients, ClientConnection caller) {
                 String id = "0x" + Long.toHexString(session.id());
                 sessions.append(id).append('\t').append(session.timeoutMillis()).append("ms\n");
                 if (examined < MAX_DUMP) {
-                    List<String> paths = nodes.ephemerals(session.id());
+                    List<String> paths = tree.ephemerals(session.id());
                     examined += paths.stream().mapToLong(String::length).sum();
                     owned.append(id).append(":\n");
                     paths.stream()
-                            .filter(path -> mayFind(path, nodes))
+                            .filter(path -> mayFind(path, tree))
                             .forEach(path -> owned.append('\t').append(path).append('\n'));
                 }
             }
@@ -142,10 +142,10 @@ record FourLetterWords(MemberClients clients, ClientConnection caller) {
     }
 
     /** Returns whether the caller may read a node and all nodes above it, whose children the path names. */
-    private boolean mayFind(String path, ClientTreeView nodes) {
+    private boolean mayFind(String path, ClientTreeView tree) {
         for (int end = path.length(); end >= 0; end = path.lastIndexOf('/', end - 1)) {
             String part = path.substring(0, Math.max(1, end));
-            if (!caller.identities().mayRead(part, nodes.access(part))) {
+            if (!caller.identities().mayRead(part, tree.access(part))) {
                 return false;
             }
         }

@@ -31,10 +31,10 @@ final class PortWatches {
 
     private final WatchTable data = new WatchTable();
     private final WatchTable children = new WatchTable();
-    private final WatchEventBudget work;
+    private final WatchEventBudget eventBudget;
 
-    PortWatches(WatchEventBudget work) {
-        this.work = work;
+    PortWatches(WatchEventBudget eventBudget) {
+        this.eventBudget = eventBudget;
     }
 
     void watchData(String path, ClientConnection client) {
@@ -93,7 +93,7 @@ final class PortWatches {
     void fire(long zxid, List<NodeChange> changes, List<ChangedNode> nodes) {
         for (int i = 0; i < nodes.size(); i++) {
             NodeChange change = changes.get(i);
-            Consumer<ClientConnection> visited = client -> work.countVisit(client, change.path());
+            Consumer<ClientConnection> visited = client -> eventBudget.countVisit(client, change.path());
             if (change instanceof NodeChange.Updated) {
                 send(
                         data.fire(change.path(), visited),
@@ -104,7 +104,7 @@ final class PortWatches {
             } else if (!(change instanceof NodeChange.Permitted)) {
                 fire(change, nodes.get(i), zxid, visited);
             }
-            work.enforce();
+            eventBudget.enforce();
         }
     }
 
@@ -127,9 +127,9 @@ final class PortWatches {
     private void send(Set<ClientConnection> clients, int type, String path, long zxid, AccessList access) {
         for (ClientConnection client : clients) {
             if (!client.hasEnded()) {
-                work.countCheck(client, access);
+                eventBudget.countCheck(client, access);
                 send(client, type, path, zxid, access);
-                work.enforce();
+                eventBudget.enforce();
             }
         }
     }
@@ -147,23 +147,23 @@ final class PortWatches {
      *
      * @param withPersistent whether the request also names persistent watches
      */
-    int set(RecordInput input, boolean withPersistent, ClientConnection client, ClientTreeView nodes) {
+    int set(RecordInput input, boolean withPersistent, ClientConnection client, ClientTreeView tree) {
         // The client's last index, then the paths of its watches on data, on missing nodes, and on children.
         long seen = input.int64();
         for (String path : input.texts()) {
-            if (!sendMissed(client, nodes, path, seen, Stat::mzxid, CHANGED)) {
+            if (!sendMissed(client, tree, path, seen, Stat::mzxid, CHANGED)) {
                 watchData(path, client);
             }
         }
         for (String path : input.texts()) {
-            if (nodes.stat(path).isPresent()) {
-                send(client, CREATED, path, NO_ZXID, nodes.access(path));
+            if (tree.stat(path).isPresent()) {
+                send(client, CREATED, path, NO_ZXID, tree.access(path));
             } else {
                 watchData(path, client);
             }
         }
         for (String path : input.texts()) {
-            if (!sendMissed(client, nodes, path, seen, Stat::pzxid, CHILDREN_CHANGED)) {
+            if (!sendMissed(client, tree, path, seen, Stat::pzxid, CHILDREN_CHANGED)) {
                 watchChildren(path, client);
             }
         }
@@ -176,15 +176,15 @@ final class PortWatches {
 
     private static boolean sendMissed(
             ClientConnection client,
-            ClientTreeView nodes,
+            ClientTreeView tree,
             String path,
             long seen,
             ToLongFunction<Stat> index,
             int type) {
-        Stat stat = nodes.stat(path).orElse(null);
+        Stat stat = tree.stat(path).orElse(null);
         boolean missed = stat == null || index.applyAsLong(stat) > seen;
         if (missed) {
-            send(client, stat == null ? DELETED : type, path, NO_ZXID, nodes.access(path));
+            send(client, stat == null ? DELETED : type, path, NO_ZXID, tree.access(path));
         }
         return missed;
     }

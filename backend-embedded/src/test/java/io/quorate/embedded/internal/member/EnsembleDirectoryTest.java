@@ -107,7 +107,7 @@ final class EnsembleDirectoryTest {
         assertThat(new StoredMember(disks.openWhole(1), 1)
                         .read()
                         .state()
-                        .roster()
+                        .membership()
                         .members()
                         .voters())
                 .containsExactly(1, 2, 3);

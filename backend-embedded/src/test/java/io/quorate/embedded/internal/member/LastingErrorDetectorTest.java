@@ -10,10 +10,10 @@ import org.junit.jupiter.api.Test;
 final class LastingErrorDetectorTest {
 
     private static List<Boolean> errorsAt(long... millis) {
-        LastingErrorDetector errors = new LastingErrorDetector(TimeUnit.MILLISECONDS.toNanos(100));
+        LastingErrorDetector detector = new LastingErrorDetector(TimeUnit.MILLISECONDS.toNanos(100));
         return LongStream.of(millis)
                 .map(TimeUnit.MILLISECONDS::toNanos)
-                .mapToObj(errors::add)
+                .mapToObj(detector::add)
                 .toList();
     }
 

@@ -105,7 +105,7 @@ final class NextFormatTest {
         ensemble.ticks(30);
         for (int id : ALL) {
             assertThat(ensemble.takesWrites(id)).isTrue();
-            assertThat(ensemble.member(id).state().roster().format()).isEqualTo(format);
+            assertThat(ensemble.member(id).state().membership().format()).isEqualTo(format);
             for (int entry = 0; entry < entries; entry++) {
                 assertThat(ensemble.has(id, entry)).isTrue();
             }

@@ -34,8 +34,8 @@ final class QuorumLossRecoveryTest {
     private final SimulatedDirectory disks = new SimulatedDirectory();
 
     private static void recover(SimulatedDirectory from, long index) throws IOException {
-        try (QuorumLossRecovery survivor = QuorumLossRecovery.open(from, () -> 5_000)) {
-            survivor.continueAt(index, AUDIT);
+        try (QuorumLossRecovery recovery = QuorumLossRecovery.open(from, () -> 5_000)) {
+            recovery.continueAt(index, AUDIT);
         }
     }
 
@@ -50,8 +50,8 @@ final class QuorumLossRecoveryTest {
     }
 
     private List<Key> keys() throws IOException {
-        try (QuorumLossRecovery survivor = QuorumLossRecovery.open(disks, () -> 0)) {
-            return survivor.children(Key.ROOT);
+        try (QuorumLossRecovery recovery = QuorumLossRecovery.open(disks, () -> 0)) {
+            return recovery.children(Key.ROOT);
         }
     }
 
@@ -112,16 +112,16 @@ final class QuorumLossRecoveryTest {
             member.append(RecordType.ADMISSION, new AdmissionRecord(2, 77).payload());
             member.storage.accept(new EpochPromise(7, 3, 1, true));
         }
-        try (QuorumLossRecovery survivor = QuorumLossRecovery.open(disks, () -> 0)) {
-            assertThat(survivor.addresses()).containsExactlyInAnyOrder("a:1", "b:1", "c:1", "d:1");
-            survivor.continueAt(START, AUDIT);
+        try (QuorumLossRecovery recovery = QuorumLossRecovery.open(disks, () -> 0)) {
+            assertThat(recovery.addresses()).containsExactlyInAnyOrder("a:1", "b:1", "c:1", "d:1");
+            recovery.continueAt(START, AUDIT);
         }
 
         StoredMember started = new StoredMember(disks.openOne(3, false), 2);
-        MembershipState roster = started.read().machine().roster();
-        assertThat(roster.members().text())
+        MembershipState membership = started.read().machine().membership();
+        assertThat(membership.members().text())
                 .isEqualTo("1 JOINING a:1 CN=a\n2 VOTER b:1 CN=b\n3 JOINING  \n4 OBSERVER d:1 \n5 BANNED\n");
-        assertThat(roster.disks())
+        assertThat(membership.disks())
                 .as("a restored copy of a replaced disk must count")
                 .isEmpty();
         assertThat(started.storage.log().end().epoch())
@@ -177,10 +177,10 @@ final class QuorumLossRecoveryTest {
         boolean isCut = true;
         for (int effect = 1; isCut; effect++) {
             SimulatedDirectory failing = disks.afterPowerCut(0);
-            QuorumLossRecovery survivor = QuorumLossRecovery.open(failing, () -> 5_000);
+            QuorumLossRecovery recovery = QuorumLossRecovery.open(failing, () -> 5_000);
             (hitsTheMember ? failing.member(1) : failing.ensemble()).cutPowerAtEffect(effect);
             try {
-                survivor.continueAt(START, AUDIT);
+                recovery.continueAt(START, AUDIT);
                 isCut = false;
             } catch (PowerCut e) {
                 assertOldOrRecoverable(failing.afterPowerCut(effect));

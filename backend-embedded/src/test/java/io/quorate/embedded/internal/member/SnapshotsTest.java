@@ -204,7 +204,7 @@ class SnapshotsTest {
         }
         LogPoint received = replica.tail().base();
         StateMachine state = replica.install(received, content);
-        store.install(1, new MemberStore.Received(received, state.digest(), state.roster(), content));
+        store.install(1, new MemberStore.Received(received, state.digest(), state.membership(), content));
         assertThat(replica.installed()).isTrue();
         snapshots.restartFrom(received);
         if (!partIsReportedFirst) {

@@ -51,7 +51,7 @@ class PurityTest {
 
     /** The log decides who the members are, and the state repeats it in the terms of the log. */
     @Test
-    void stateMachineUsesNoOtherPartOfTheEngineThanTheRoster() {
+    void stateMachineUsesNoOtherPartOfTheEngineThanTheMembership() {
         noClasses()
                 .should()
                 .dependOnClassesThat(resideInAnyPackage(

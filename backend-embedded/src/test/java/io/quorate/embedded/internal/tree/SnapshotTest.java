@@ -59,10 +59,10 @@ public class SnapshotTest {
     @Test
     void snapshotContainsWhatTheLogSaidAboutTheEnsemble() {
         StateMachine state = new StateMachine();
-        MembershipState roster =
+        MembershipState membership =
                 new MembershipState(MemberList.of("1 VOTER  \n"), Map.of(2, 77L), ZabConfig.NEWEST_FORMAT + 1);
-        state.setRoster(roster);
-        assertThat(load(write(state, 100)).roster()).isEqualTo(roster);
+        state.setMembership(membership);
+        assertThat(load(write(state, 100)).membership()).isEqualTo(membership);
     }
 
     @Test

@@ -18,8 +18,8 @@ class AdmissionTest {
         return new MembershipState(MemberList.UNCHANGED, Map.of(member, disk), ZabConfig.OLDEST_FORMAT);
     }
 
-    private static DurableState blank(long disk, MembershipState roster) {
-        return new DurableState(EpochPromise.NONE, History.EMPTY, LogPoint.GENESIS, disk, roster);
+    private static DurableState blank(long disk, MembershipState membership) {
+        return new DurableState(EpochPromise.NONE, History.EMPTY, LogPoint.GENESIS, disk, membership);
     }
 
     /** Returns a leader with the votes of member 2 and itself, which member 1 joins with an empty disk. */
@@ -135,9 +135,11 @@ class AdmissionTest {
     @Test
     void lastAdmissionOfAMemberCounts() {
         LogRecord record = new LogRecord(1, 1, 0, RecordType.ADMISSION, new AdmissionRecord(2, 9).payload());
-        MembershipState roster = MEMBER_2_HAS_DISK_8.after(record);
-        assertThat(List.of(roster.isReplaced(2, 7), roster.isReplaced(2, 8))).containsOnly(true);
-        assertThat(List.of(roster.isReplaced(2, 9), roster.isReplaced(1, 7))).containsOnly(false);
+        MembershipState membership = MEMBER_2_HAS_DISK_8.after(record);
+        assertThat(List.of(membership.isReplaced(2, 7), membership.isReplaced(2, 8)))
+                .containsOnly(true);
+        assertThat(List.of(membership.isReplaced(2, 9), membership.isReplaced(1, 7)))
+                .containsOnly(false);
     }
 
     @Test
@@ -159,7 +161,7 @@ class AdmissionTest {
 
     @Test
     void oldDiskStaysRefusedAfterOtherChanges() {
-        MembershipState roster = MEMBER_2_HAS_DISK_8
+        MembershipState membership = MEMBER_2_HAS_DISK_8
                 .after(new LogRecord(
                         1,
                         1,
@@ -169,7 +171,7 @@ class AdmissionTest {
                 .after(new LogRecord(1, 2, 0, RecordType.FORMAT, MembershipState.payloadOf(Bench.FORMAT + 1)))
                 .after(new LogRecord(1, 3, 0, RecordType.ADMISSION, new AdmissionRecord(1, 5).payload()));
 
-        assertThat(roster)
+        assertThat(membership)
                 .isEqualTo(new MembershipState(MemberList.of(List.of(1, 2)), Map.of(1, 5L, 2, 8L), Bench.FORMAT + 1));
         assertThatThrownBy(() -> MembershipState.formatOf(MembershipState.payloadOf(Bench.FORMAT)))
                 .hasMessageContaining("newer format");

@@ -207,8 +207,8 @@ class MemberListTest {
     }
 
     private static DurableState diskWith(String list) {
-        MembershipState roster = new MembershipState(MemberList.of(list), Map.of(), Bench.FORMAT);
-        return new DurableState(EpochPromise.NONE, History.EMPTY, LogPoint.GENESIS, 0, roster);
+        MembershipState membership = new MembershipState(MemberList.of(list), Map.of(), Bench.FORMAT);
+        return new DurableState(EpochPromise.NONE, History.EMPTY, LogPoint.GENESIS, 0, membership);
     }
 
     /** Returns an established leader with a list, which member 2 follows. */
@@ -333,8 +333,8 @@ class MemberListTest {
 
     @Test
     void onlyVoterCannotBeRemoved() {
-        MembershipState roster = new MembershipState(MemberList.of(List.of(3)), Map.of(), Bench.FORMAT);
-        Bench bench = new Bench(3, new DurableState(EpochPromise.NONE, History.EMPTY, LogPoint.GENESIS, 0, roster));
+        MembershipState membership = new MembershipState(MemberList.of(List.of(3)), Map.of(), Bench.FORMAT);
+        Bench bench = new Bench(3, new DurableState(EpochPromise.NONE, History.EMPTY, LogPoint.GENESIS, 0, membership));
 
         bench.ticks(3).promiseDurable(1, 3, 7).durableThrough(1).step(change(MemberChange.Kind.BAN, 3));
 

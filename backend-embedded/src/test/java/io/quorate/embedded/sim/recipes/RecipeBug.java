@@ -95,7 +95,7 @@ public enum RecipeBug {
             "Optional.empty()"),
     /** An owner does not learn that another client has removed its ticket. */
     REMOVAL_IS_NOT_NOTICED(
-            Source.LOCAL_QUEUE, "lost.forEach(ownership -> ownership.lose(LossCause.ENTRY_DELETED));", ""),
+            Source.LOCAL_QUEUE, "lost.forEach(grantedTicket -> grantedTicket.lose(LossCause.ENTRY_DELETED));", ""),
     /** An attempt ends with the session on which it began. */
     ATTEMPT_ENDS_WITH_ITS_SESSION(
             Source.ACQUISITION,

@@ -86,16 +86,16 @@ final class Dialer {
         long silence = settings.silence().toNanos();
         long backoff = FIRST_BACKOFF_NANOS;
         long wait = 0;
-        AddressChoice route = new AddressChoice(settings, member);
+        AddressChoice addressChoice = new AddressChoice(settings, member);
         while (owner.awaitMissing(member, wait)) {
-            Outcome outcome = attempt(owner, member, route);
+            Outcome outcome = attempt(owner, member, addressChoice);
             if (outcome == Outcome.CONNECTED) {
                 long since = settings.now();
                 // Block until this connection has ended.
                 if (!owner.awaitMissing(member, 0)) {
                     return;
                 }
-                route.connectionEnded();
+                addressChoice.connectionEnded();
                 // A connection that repeatedly ends at once is no better than a failed one.
                 if (settings.now() - since >= silence) {
                     backoff = FIRST_BACKOFF_NANOS;
@@ -112,15 +112,15 @@ final class Dialer {
     }
 
     /** Tries to connect once. After any error, the caller tries again. */
-    private Outcome attempt(TcpTransport owner, int member, AddressChoice route) {
-        PeerAddress address = route.next();
+    private Outcome attempt(TcpTransport owner, int member, AddressChoice addressChoice) {
+        PeerAddress address = addressChoice.next();
         try {
             if (dial(owner, member, address)) {
-                route.connectedAt(address);
+                addressChoice.connectedAt(address);
                 return Outcome.CONNECTED;
             }
         } catch (IOException e) {
-            if (route.isPreferred(address)) {
+            if (addressChoice.isPreferred(address)) {
                 report(member, address, e);
             }
             if (e instanceof ConnectException) {

@@ -65,12 +65,12 @@ public final class TcpNetwork implements Network, Closeable {
 
     final Dialer dialer;
     final UnknownPeers notices;
-    private final AddressProbes addresses;
+    private final AddressProbes addressProbes;
     final ConnectionFailures reasons = new ConnectionFailures();
     private final ConnectionRate rate;
     private final AtomicLong refused = new AtomicLong();
     private final AtomicLong lastWarning;
-    private final CertificateExpiryAlert certificates;
+    private final CertificateExpiryAlert certificateExpiry;
     private final NameLookups names;
     private long lastSweep;
     private int sweepMillis = SWEEP_MILLIS;
@@ -101,8 +101,8 @@ public final class TcpNetwork implements Network, Closeable {
         this.greeted = new PendingHandshakes(TcpSettings.MAX_HANDSHAKES);
         this.dialer = new Dialer(settings, handshake, reasons, rate::trust);
         this.notices = new UnknownPeers(settings);
-        this.addresses = new AddressProbes(settings, this);
-        this.certificates = new CertificateExpiryAlert(settings, this);
+        this.addressProbes = new AddressProbes(settings, this);
+        this.certificateExpiry = new CertificateExpiryAlert(settings, this);
         this.names = new NameLookups(settings, threads, rate);
         this.lastSweep = settings.now();
         this.lastWarning = new AtomicLong(settings.now() - TimeUnit.DAYS.toNanos(1));
@@ -160,7 +160,7 @@ public final class TcpNetwork implements Network, Closeable {
         Optional<String> others = deciding == null ? notices.alert(member -> !isConnected(member)) : deciding.alert();
         return closed
                 ? List.of()
-                : Stream.concat(others.stream(), addresses.alert().stream()).toList();
+                : Stream.concat(others.stream(), addressProbes.alert().stream()).toList();
     }
 
     boolean isClosed() {
@@ -183,7 +183,7 @@ public final class TcpNetwork implements Network, Closeable {
 
     /** Returns a warning about certificates that expire soon or have expired. */
     public Optional<String> expiringCertificates() {
-        return certificates.alert();
+        return certificateExpiry.alert();
     }
 
     /** Returns how often others have refused this member because another process with its id is connected. */
@@ -268,8 +268,8 @@ public final class TcpNetwork implements Network, Closeable {
             GenerationProbes.start(this, settings.members().generation().takeClaimants());
             long now = settings.now();
             names.startIfDue(now);
-            addresses.startIfDue(now);
-            certificates.startIfDue(now);
+            addressProbes.startIfDue(now);
+            certificateExpiry.startIfDue(now);
         } catch (RuntimeException | Error e) {
             onAcceptFailure(e);
         }
@@ -362,7 +362,7 @@ public final class TcpNetwork implements Network, Closeable {
         if (shown == null || shown.forMembers()) {
             notices.add(peer.sender(), secured.describe(peer.sender()));
             if (transport != null && secured.certified().test(peer.sender())) {
-                addresses.admitIfOnlySource(peer.sender());
+                addressProbes.admitIfOnlySource(peer.sender());
             }
         }
     }
@@ -373,7 +373,7 @@ public final class TcpNetwork implements Network, Closeable {
         String command = established.receive(Handshake.COMMAND);
         int member = established.peer().sender();
         String caller = "a command over the network as " + secured.describe(member);
-        Optional<String> objection = addresses.checkCaller(member, secured);
+        Optional<String> objection = addressProbes.checkCaller(member, secured);
         objection.ifPresent(why -> warn("member {} refused to change the members: {}", caller + ": " + why));
         if (greeted.remove(socket)) {
             String failure = objection
@@ -415,7 +415,7 @@ public final class TcpNetwork implements Network, Closeable {
         if (refusal != null) {
             return refusal;
         }
-        Optional<String> objection = addresses.checkCaller(peer.sender(), secured);
+        Optional<String> objection = addressProbes.checkCaller(peer.sender(), secured);
         objection.ifPresent(why -> warn("member {} refused a connection: {}", why));
         return objection.isPresent() ? Refusal.CERTIFICATE : null;
     }
@@ -522,7 +522,7 @@ public final class TcpNetwork implements Network, Closeable {
     public void checkAddress(int member, PeerAddress address, String identity, Consumer<Optional<String>> answer) {
         threads.start("check", () -> {
             try {
-                answer.accept(addresses.checkAddress(member, address, identity));
+                answer.accept(addressProbes.checkAddress(member, address, identity));
             } catch (RuntimeException | Error e) {
                 answer.accept(Optional.of("the address " + address + " could not be checked: " + e));
             }

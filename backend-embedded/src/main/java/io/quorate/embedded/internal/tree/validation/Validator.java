@@ -57,8 +57,8 @@ public final class Validator {
     // ZooKeeper (port) clients get lower limits, so that room remains for the members' own clients.
     private final Reserve reserve = new Reserve();
     // Each lets one kind of client exceed a full state by the few bytes that it needs to remove data.
-    private final CleanupAllowance overrun = new CleanupAllowance();
-    private final CleanupAllowance portOverrun = new CleanupAllowance();
+    private final CleanupAllowance cleanupAllowance = new CleanupAllowance();
+    private final CleanupAllowance portCleanupAllowance = new CleanupAllowance();
     private long roomBytes = Long.MAX_VALUE;
     final PendingState pending;
     private final TxnCodec codec = new TxnCodec();
@@ -140,8 +140,8 @@ public final class Validator {
     private void add(Draft draft) {
         pending.add(draft);
         boolean isOfPort = draft.session != null && SessionView.isOfPort(draft.session.opening.ownerName());
-        overrun.proposed(draft, draft.session != null && !isOfPort, limits);
-        portOverrun.proposed(draft, isOfPort, portLimits);
+        cleanupAllowance.proposed(draft, draft.session != null && !isOfPort, limits);
+        portCleanupAllowance.proposed(draft, isOfPort, portLimits);
     }
 
     // ---- sessions
@@ -231,12 +231,12 @@ public final class Validator {
         long operation = request.operation();
         Draft draft = new Draft(pending, limits, index, session);
         Result result = draft(request, draft);
-        if (overrun.appliesTo(result, session, limits)) {
+        if (cleanupAllowance.appliesTo(result, session, limits)) {
             draft.undo();
             draft = new Draft(pending, limits.withAnyRoom(), index, session);
             Result again = draft(request, draft);
             // Without the limit, the request may fail for a reason of its own. The client then gets that failure.
-            if (again instanceof Result.Failed || (isSuccess(again) && overrun.admit(draft, limits))) {
+            if (again instanceof Result.Failed || (isSuccess(again) && cleanupAllowance.admit(draft, limits))) {
                 result = again;
             }
         }
@@ -387,11 +387,11 @@ public final class Validator {
     private ValidationResult evaluateBatch(Request.Batch batch, PendingSession session, long index, long nowMillis) {
         Draft draft = new Draft(pending, portLimits, index, session);
         Result failure = draftBatch(batch, draft);
-        if (failure != null && portOverrun.appliesTo(failure, session, limits)) {
+        if (failure != null && portCleanupAllowance.appliesTo(failure, session, limits)) {
             draft.undo();
             draft = new Draft(pending, portLimits.withAnyRoom(), index, session);
             Result again = draftBatch(batch, draft);
-            if (again instanceof Result.Failed || (again == null && portOverrun.admit(draft, limits))) {
+            if (again instanceof Result.Failed || (again == null && portCleanupAllowance.admit(draft, limits))) {
                 failure = again;
             }
         }
