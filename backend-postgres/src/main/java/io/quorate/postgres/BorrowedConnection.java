@@ -233,16 +233,27 @@ final class BorrowedConnection implements AutoCloseable {
 
     /** Closes the socket, so that a blocked statement fails and a pool drops the connection. It does not block. */
     void abort() {
+        abort(false);
+    }
+
+    /**
+     * Does the same as {@link #abort()}.
+     *
+     * @param isBroken whether the server has ended the connection, which the driver may not have noticed
+     */
+    void abort(boolean isBroken) {
         if (!isReturned.getAndSet(true)) {
             cancelLaterClose();
             watchdog.stop();
             try (connection) {
+                boolean wasClosed = connection.isClosed();
                 // A pool that has reclaimed the connection may have lent its socket to the application.
-                if (!connection.isClosed()) {
+                if (!wasClosed) {
                     watchdog.closeSocket();
                 }
-                if (connection.isClosed()) {
-                    // After abort(), Agroal would count the connection as lent forever. It drops one that fails.
+                if (wasClosed || isBroken) {
+                    // This call fails, so the pool drops the connection as it drops any broken one. After abort(),
+                    // Agroal would count it as lent forever.
                     connection.clearWarnings();
                 } else {
                     connection.abort(Runnable::run);

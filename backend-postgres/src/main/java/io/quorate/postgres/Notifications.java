@@ -165,7 +165,7 @@ final class Notifications {
             }
         } catch (SQLException | RuntimeException e) {
             // The connection may still listen, or lead to a standby, so the pool must not keep it.
-            connection.abort();
+            connection.abort(SqlFailures.wasAlreadyClosed(SqlFailures.asSql(e)));
             throw e;
         } finally {
             connections.setHasSpare(false);

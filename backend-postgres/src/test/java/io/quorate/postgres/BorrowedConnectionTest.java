@@ -75,7 +75,7 @@ final class BorrowedConnectionTest extends PoolTest {
 
         connection.close();
 
-        assertThat(pool.last().isClosed()).isTrue();
+        assertThat(pool.count("abort")).isEqualTo(1);
         assertThat(pool.lent).isEmpty();
     }
 

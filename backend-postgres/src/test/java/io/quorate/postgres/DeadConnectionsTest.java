@@ -89,8 +89,26 @@ final class DeadConnectionsTest extends ServerTest {
 
     @ParameterizedTest
     @EnumSource
-    void poolReplacesAConnectionThatQuorateHasAborted(Pool kind) throws Exception {
-        DataSource pool = filledPool(kind, server.port(), 1);
+    void poolReplacesABrokenConnectionThatQuorateHasAborted(Pool kind) throws Exception {
+        TcpProxy proxy = proxy();
+        DataSource pool = filledPool(kind, proxy.port(), 1);
+        BorrowedConnection connection = take(connections(pool, DEFAULTS));
+        proxy.cut();
+        assertThatThrownBy(() -> connection.execute("select 1")).isInstanceOf(SQLException.class);
+
+        connection.abort();
+
+        try (Connection next = pool.getConnection()) {
+            execute(next, "select 1");
+        }
+    }
+
+    /** Such a pool never drops a dead connection, so Quorate must not return one that it has closed itself. */
+    @Test
+    void agroalWithoutASorterDoesNotLendAnAbortedConnection() throws Exception {
+        DataSource pool = own(AgroalDataSource.from(new AgroalDataSourceConfigurationSupplier()
+                .connectionPoolConfiguration(each ->
+                        each.maxSize(2).connectionFactoryConfiguration(factory -> factory.jdbcUrl(server.jdbcUrl())))));
 
         take(connections(pool, DEFAULTS)).abort();
 

@@ -7,7 +7,6 @@ import io.quorate.Key;
 import io.quorate.SessionExpiredException;
 import io.quorate.SessionId;
 import io.quorate.spi.kit.Exchange;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -110,8 +109,7 @@ final class NotificationsTest extends PoolTest {
         assertThat(pool.count("select 1")).isZero();
         advance(Duration.ofMillis(1));
 
-        Connection dead = pool.opened.get(0);
-        eventually(() -> dead.isClosed() && !pool.lent.contains(dead));
+        eventually(() -> pool.count("abort") == 1);
         assertThat(pool.count("sessions_with_news")).isZero();
     }
 
