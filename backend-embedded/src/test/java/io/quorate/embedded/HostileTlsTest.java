@@ -111,7 +111,10 @@ final class HostileTlsTest {
     @ParameterizedTest
     @EnumSource
     void onlyKeysThatAnAuthorityVouchesForAreUsed(End end) throws Exception {
-        List<PublicKey> used = new ArrayList<>();
+        X509Certificate fresh = signed(leaf("client", clientKeys.getPublic(), AUTHORITY));
+        fresh.verify(authorityKeys.getPublic());
+        assertThat(verifications.take()).as("the recorder works").contains(authorityKeys.getPublic());
+
         for (PublicKey key : hostileKeys()) {
             for (var chain : hostileChains(key).entrySet()) {
                 for (String protocol : List.of("TLSv1.2", "TLSv1.3")) {
@@ -123,11 +126,9 @@ final class HostileTlsTest {
                             .as("%s, with %s over %s", chain.getKey(), key.getAlgorithm(), protocol)
                             .isSubsetOf(authorityKeys.getPublic(), memberKeys.getPublic(), clientKeys.getPublic())
                             .hasSizeLessThanOrEqualTo(MOST_VERIFICATIONS);
-                    used.addAll(keys);
                 }
             }
         }
-        assertThat(used).as("the recorder works").isNotEmpty();
     }
 
     /** Certificates are public, so a stranger can append its own to that of a member. */
