@@ -7,9 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.micronaut.data.connection.jdbc.advice.DelegatingDataSource;
 import io.micronaut.test.extensions.junit5.annotation.MicronautTest;
 import io.micronaut.transaction.TransactionOperations;
+import io.quorate.BackendUnavailableException;
 import io.quorate.Quorate;
 import io.quorate.lease.LockLease;
+import io.quorate.postgres.PostgresBackend;
 import io.quorate.postgres.PostgresFence;
+import io.quorate.spi.Backend;
 import jakarta.inject.Inject;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -66,6 +69,19 @@ class BillingTest {
 
         billing.bill();
         assertEquals(1, countInvoices());
+    }
+
+    @Test
+    void wrappedDataSourceIsNamedAsTheCause() {
+        try (Backend backend = PostgresBackend.create(dataSource);
+                Quorate client = Quorate.builder().openLazily(backend)) {
+            Exception failure = assertThrows(
+                    BackendUnavailableException.class,
+                    () -> client.lock("invoices").acquire());
+
+            String message = failure.getMessage();
+            assertTrue(message.startsWith("the data source has thrown NoConnectionException"), message);
+        }
     }
 
     private void addAndEvictBeforeTheCommit(LockLease lease) {

@@ -217,7 +217,7 @@ final class Connections {
             }
         } catch (SQLException | RuntimeException | LinkageError e) {
             log.debug("The data source gave no connection: {}", SqlFailures.describe(e));
-            locked(() -> request.failure = SqlFailures.asSql(e));
+            locked(() -> request.failure = SqlFailures.ofDataSource(e));
         } finally {
             interruption.cancel(false);
             locked(() -> borrowers.remove(self));
@@ -232,7 +232,7 @@ final class Connections {
      */
     private BorrowedConnection borrowWorking() throws SQLException {
         while (true) {
-            Connection lent = askDataSource();
+            Connection lent = database.dataSource().getConnection();
             try {
                 BorrowedConnection working =
                         BorrowedConnection.from(lent, database.options().connectionTimeout(), timer);
@@ -246,14 +246,6 @@ final class Connections {
                     throw e;
                 }
             }
-        }
-    }
-
-    private Connection askDataSource() throws SQLException {
-        try {
-            return database.dataSource().getConnection();
-        } catch (RuntimeException e) {
-            throw SqlFailures.ofDataSource(e);
         }
     }
 

@@ -40,8 +40,8 @@ final class SqlFailures {
     static final String NO_CONNECTION = "QR029";
 
     static final String WHY_DRIVER_IS_HIDDEN = "the usual causes are a filter of the pool (in Druid's wall filter, set"
-            + " wrapAllow to true), a wrapper around the pool (such as ShardingSphere's), or a second copy of the driver"
-            + " (such as one in your WAR beside that of the application server)";
+            + " wrapAllow to true), a wrapper around the pool (such as ShardingSphere's), or a second copy of the"
+            + " driver (such as one in your WAR beside that of the application server)";
 
     private static final String USE_A_URI =
             "or let Quorate open its own connections with a postgresql:// URI (in Spring, set quorate.uri)";
@@ -144,8 +144,11 @@ final class SqlFailures {
                 .anyMatch(cause -> cause instanceof PSQLException known && known.getServerErrorMessage() != null);
     }
 
-    /** Wraps an unchecked failure of {@code getConnection}. It concerns PostgreSQL only if it wraps the driver's. */
-    static SQLException ofDataSource(RuntimeException failure) {
+    /**
+     * Wraps a failure of {@code getConnection}, or of the first calls on that connection. An unchecked failure concerns
+     * PostgreSQL only if it wraps the driver's.
+     */
+    static SQLException ofDataSource(Throwable failure) {
         if (causes(failure).anyMatch(SQLException.class::isInstance)) {
             return asSql(failure);
         }

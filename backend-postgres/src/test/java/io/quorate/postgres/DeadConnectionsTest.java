@@ -18,6 +18,7 @@ import io.quorate.support.Full;
 import io.quorate.support.Gate;
 import io.quorate.support.postgres.PgBouncer;
 import io.quorate.support.postgres.PostgresServer;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real pools with their default settings, most of which lend a connection without checking it. */
 @Gate
@@ -180,16 +182,23 @@ final class DeadConnectionsTest extends ServerTest {
         assertThat(borrowed).hasValue(requests);
     }
 
-    /** Micronaut Data's data source lends connections only inside a transaction. */
-    @Test
-    void dataSourceThatThrowsIsNamedAndAskedAgain() throws Exception {
+    /** Outside a transaction, Micronaut Data's data source lends a connection on which each call throws. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void dataSourceThatThrowsIsNamedAndAskedAgain(boolean throwsAtOnce) throws Exception {
         AtomicBoolean lends = new AtomicBoolean();
+        ClassLoader loader = getClass().getClassLoader();
+        InvocationHandler refusal = (proxy, method, arguments) -> {
+            throw new IllegalStateException("no current connection");
+        };
         DataSource throwing = (DataSource) Proxy.newProxyInstance(
-                DataSource.class.getClassLoader(), new Class<?>[] {DataSource.class}, (proxy, method, arguments) -> {
-                    if (!lends.get()) {
-                        throw new IllegalStateException("no current connection");
+                loader, new Class<?>[] {DataSource.class}, (proxy, method, arguments) -> {
+                    if (lends.get()) {
+                        return method.invoke(server.dataSource(), arguments);
                     }
-                    return method.invoke(server.dataSource(), arguments);
+                    return throwsAtOnce || !method.getName().equals("getConnection")
+                            ? refusal.invoke(proxy, method, arguments)
+                            : Proxy.newProxyInstance(loader, new Class<?>[] {Connection.class}, refusal);
                 });
         Quorate client = own(Quorate.builder().openLazily(backend(throwing)));
         assertThatThrownBy(() -> client.lock("orders").acquire())
