@@ -54,9 +54,14 @@ final class SqlFailuresTest {
         assertThat(SqlFailures.explain(wrapping, "s")).hasMessageContaining("PostgreSQL is unavailable");
     }
 
+    /** Stands for the exception of Jakarta Transactions. */
+    private static final class RollbackException extends Exception {
+        private static final long serialVersionUID = 1;
+    }
+
     @Test
-    void refusalIsFoundAmongSuppressedExceptions() {
-        Exception rollback = new Exception("could not commit");
+    void refusalIsFoundAmongTheSuppressedExceptionsOfARollback() {
+        Exception rollback = new RollbackException();
         Exception failure = new IllegalStateException(rollback);
         rollback.addSuppressed(new Exception(new SQLException("a deadlock", "40P01")));
         assertThat(PostgresFence.isRefusal(failure)).isFalse();
@@ -64,6 +69,15 @@ final class SqlFailuresTest {
         rollback.addSuppressed(new Exception(new SQLException("the lease has ended", SqlFailures.LEASE_ENDED)));
 
         assertThat(PostgresFence.isRefusal(failure)).isTrue();
+    }
+
+    /** Spring's RetryTemplate attaches the earlier attempts in this way. The last attempt may have committed. */
+    @Test
+    void refusalOfAnEarlierAttemptDoesNotCount() {
+        Exception retries = new Exception(new SQLException("the reply to the commit was lost", "08006"));
+        retries.addSuppressed(new SQLException("the lease has ended", SqlFailures.LEASE_ENDED));
+
+        assertThat(PostgresFence.isRefusal(retries)).isFalse();
     }
 
     @Test
