@@ -113,9 +113,20 @@ final class EnsembleMonitor extends MemberHostListener {
                 .filter(member -> !member.mayVote())
                 .map(Member::id)
                 .toList();
-        if (options.members() - lost.size() < quorum()) {
+        if (options.members() - lost.size() < quorum() && !hasLoggedQuorum(running)) {
             started.completeExceptionally(DataDirectoryException.lost(lost, options.members(), quorum()));
         }
+    }
+
+    /** After a recovery, the log lists fewer voters than the options do, and the empty members are not among them. */
+    private static boolean hasLoggedQuorum(List<Member> running) {
+        List<Member> voting = running.stream().filter(Member::mayVote).toList();
+        return voting.stream()
+                .map(member -> member.membersAtStart().voters())
+                .anyMatch(voters -> voting.stream()
+                                .filter(member -> voters.contains(member.id()))
+                                .count()
+                        > voters.size() / 2);
     }
 
     private int quorum() {

@@ -340,9 +340,15 @@ public final class EnsembleDirectory implements Closeable {
         mark(ALONE + id, alone);
     }
 
-    /** Returns whether a member has never been started, so that an empty directory is its beginning and no loss. */
+    /**
+     * Returns whether a member has never been started, so that an empty directory is its beginning and no loss.
+     *
+     * <p>After the recovery of an ensemble in one process, no member is new. A new member votes at once, so the empty
+     * members could elect one of themselves, and begin a second cluster without the data.
+     */
     boolean isNew(int id) throws IOException {
-        return isUnused(id) && emptyIsNew.getAsBoolean();
+        boolean isRecoveredEnsemble = use == Use.WHOLE_ENSEMBLE && has(GENERATION);
+        return isUnused(id) && !isRecoveredEnsemble && emptyIsNew.getAsBoolean();
     }
 
     /** Returns whether a member has at most waited for data here; the directory must be open. */

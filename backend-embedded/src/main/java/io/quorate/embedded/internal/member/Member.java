@@ -63,6 +63,7 @@ public final class Member {
     private MembershipState membership = MembershipState.EMPTY;
 
     private MemberList members;
+    private MemberList membersAtStart = MemberList.UNCHANGED;
     private int size;
     private NodeRemovalDelays removalDelays = NodeRemovalDelays.DEFAULT;
 
@@ -180,6 +181,11 @@ public final class Member {
     /** Returns the members according to the applied state. */
     public MemberList members() {
         return members;
+    }
+
+    /** Returns the last list that the log had at the start, committed or not. It is empty if the log had none. */
+    public MemberList membersAtStart() {
+        return membersAtStart;
     }
 
     /** Returns how many members count in quorums. */
@@ -399,7 +405,8 @@ public final class Member {
         replica.recovered(recovered);
         damage = recovered.damage();
         voter = recovered.state().promise().voter();
-        learn(recovered.state().membership().members());
+        membersAtStart = recovered.state().membership().members();
+        learn(membersAtStart);
         noteMembership();
         LogPoint snapshot = recovered.state().snapshot();
         snapshots.restartFrom(snapshot);

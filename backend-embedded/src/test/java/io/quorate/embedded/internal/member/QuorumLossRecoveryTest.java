@@ -169,6 +169,24 @@ final class QuorumLossRecoveryTest {
         assertRecovered(disks, START);
     }
 
+    /** With votes, the empty members would be a majority, and could begin a second cluster without the data. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void emptiedMemberHasNoVoteUntilItHasCopiedTheData(int id) throws IOException {
+        write(1, "/kept");
+        write(2, "/kept");
+        write(3, "/kept");
+
+        recover(disks, START);
+
+        for (int start = 0; start < 2; start++) {
+            try (EnsembleDirectory directory = disks.openWhole(3);
+                    StoredMember member = new StoredMember(directory, id)) {
+                assertThat(member.storage.promise().voter()).isFalse();
+            }
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void powerCutNeverLetsAHalfRecoveredDirectoryStart(boolean hitsTheMember) throws IOException {
