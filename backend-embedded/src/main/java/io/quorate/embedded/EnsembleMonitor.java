@@ -118,15 +118,18 @@ final class EnsembleMonitor extends MemberHostListener {
         }
     }
 
-    /** After a recovery, the log lists fewer voters than the options do, and the empty members are not among them. */
+    /**
+     * Returns whether the members that may vote are a quorum according to each of their logs. After a recovery, the
+     * logs list fewer voters than the options do, and the empty members are not among them.
+     */
     private static boolean hasLoggedQuorum(List<Member> running) {
         List<Member> voting = running.stream().filter(Member::mayVote).toList();
-        return voting.stream()
-                .map(member -> member.membersAtStart().voters())
-                .anyMatch(voters -> voting.stream()
-                                .filter(member -> voters.contains(member.id()))
-                                .count()
-                        > voters.size() / 2);
+        List<Integer> ids = voting.stream().map(Member::id).toList();
+        return !voting.isEmpty()
+                && voting.stream()
+                        .map(member -> member.membersAtStart().voters())
+                        .allMatch(
+                                voters -> ids.stream().filter(voters::contains).count() > voters.size() / 2);
     }
 
     private int quorum() {
