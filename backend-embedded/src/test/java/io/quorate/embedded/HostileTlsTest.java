@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.embedded.internal.transport.PeerAddress;
 import io.quorate.embedded.internal.transport.security.TlsFiles;
 import io.quorate.embedded.internal.transport.security.TlsSecurity;
+import io.quorate.support.Full;
 import io.quorate.support.Gate;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -108,6 +109,7 @@ final class HostileTlsTest {
         trio.close();
     }
 
+    @Full
     @ParameterizedTest
     @EnumSource
     void onlyKeysThatAnAuthorityVouchesForAreUsed(End end) throws Exception {

@@ -7,7 +7,7 @@ import io.quorate.Quorate;
 import io.quorate.lease.LockLease;
 import io.quorate.spi.Backend;
 import io.quorate.spi.testing.TcpProxy;
-import io.quorate.support.Gate;
+import io.quorate.support.Full;
 import io.quorate.support.postgres.PostgresServer;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Other work in the server may delay writes. It costs no lease, and {@code describe()} names it. */
-@Gate
+@Full
 final class BusyHostTest extends ServerTest {
 
     private final Backend backend = backend(server.dataSource());

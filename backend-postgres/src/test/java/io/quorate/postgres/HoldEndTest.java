@@ -1,7 +1,7 @@
 package io.quorate.postgres;
 
 import io.quorate.suite.testing.HoldEndContract;
-import io.quorate.support.Gate;
+import io.quorate.support.Full;
 
-@Gate
+@Full
 final class HoldEndTest extends HoldEndContract implements OnPostgres {}

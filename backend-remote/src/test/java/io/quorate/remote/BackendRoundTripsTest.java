@@ -18,7 +18,7 @@ import io.quorate.spi.Session;
 import io.quorate.spi.Ticket;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;
-import io.quorate.support.Gate;
+import io.quorate.support.Full;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -33,7 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Counts the requests of each operation of the backend interface between client and server. */
-@Gate
+@Full
 class BackendRoundTripsTest {
 
     private static final Key K = Key.of("k");
