@@ -13,11 +13,15 @@ import io.quorate.lease.LockLease;
 import io.quorate.spi.BackendView.Role;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
+import io.quorate.support.RealTime;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
@@ -116,6 +120,40 @@ class ConsequencesTest {
         assertThat(session.state()).isEqualTo(SessionState.SUSPENDED);
         cut.heal();
         assertThat(session.state()).isEqualTo(SessionState.EXPIRED);
+    }
+
+    /** One iteration of the loop runs all waiting tasks, and only then tells the clients what has happened. */
+    @Test
+    void clientKnowsOfACutWhileTheLoopIsBusy() throws InterruptedException {
+        ExecutorService others = Executors.newCachedThreadPool();
+        try (TestEnsemble busy = TestEnsemble.start(1)) {
+            Quorate ana = busy.open(Quorate.builder(), "ana", false);
+            Session session = session(ana);
+            CountDownLatch begun = new CountDownLatch(8);
+            CompletableFuture<?>[] tasks = Stream.generate(
+                            () -> CompletableFuture.runAsync(() -> runSlowTasks(busy, begun), others))
+                    .limit(4)
+                    .toArray(CompletableFuture<?>[]::new);
+            begun.await();
+
+            busy.faults().cut(ana);
+
+            assertThat(session.state()).isEqualTo(SessionState.SUSPENDED);
+            CompletableFuture.allOf(tasks).join();
+            busy.faults().heal();
+        } finally {
+            others.shutdown();
+        }
+    }
+
+    private static void runSlowTasks(TestEnsemble ensemble, CountDownLatch begun) {
+        for (int task = 0; task < 20; task++) {
+            ensemble.controls().onLoop(() -> {
+                begun.countDown();
+                RealTime.sleep(Duration.ofMillis(3), "the next task must arrive before this one ends");
+                return true;
+            });
+        }
     }
 
     @Test
