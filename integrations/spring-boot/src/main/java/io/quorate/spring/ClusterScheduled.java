@@ -23,7 +23,7 @@ import java.lang.annotation.Target;
  *
  * <p>A placeholder such as {@code ${report.cron}} may refer to a property that you import with
  * {@code spring.config.import=quorate:...}. If you publish a new value for that property, the job uses the new value
- * without a restart of the application.
+ * without a restart of the application. A run that is in progress finishes first.
  *
  * <p>The method becomes the task of a {@link io.quorate.job.ScheduledJob}. The method takes either no parameter or a
  * {@link io.quorate.job.JobRun}. If the instance loses the job during a run, for example because its session expires,

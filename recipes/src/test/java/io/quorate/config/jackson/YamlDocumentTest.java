@@ -72,6 +72,15 @@ final class YamlDocumentTest {
         }
     }
 
+    @Test
+    void mapKeepsTheOrderOfTheDocument() {
+        for (ConfigCodec<Extras> codec : codecs(Extras.class)) {
+            Extras extras = decode(codec, "routes:;  /admin/**: [admin];  /**: [guest]");
+
+            assertThat(extras.routes().keySet()).containsExactly("/admin/**", "/**");
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"", "~", "null", "NULL"})
     void nullNeverBecomesTheDefault(String none) {

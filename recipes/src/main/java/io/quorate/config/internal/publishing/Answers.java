@@ -111,7 +111,10 @@ record Answers(List<Reply> replies, List<Instance> silent) {
 
     /** Returns whether an unchanged key still needs a restart from an earlier publish. It must not block rollouts. */
     private boolean isWaitingForRestart(String key, ConfigEntries base, ConfigEntries after) {
+        // Only an instance knows whether a path within a document has changed.
         return Objects.equals(base.asMap().get(key), after.asMap().get(key))
+                && replies.stream()
+                        .noneMatch(reply -> reply.alteredRestartKeys().contains(key))
                 && answering().stream()
                         .anyMatch(instance -> instance.restartKeys().contains(key));
     }

@@ -89,6 +89,16 @@ public record ChangeUse(Set<String> keys, String kind) {
         return new ChangeUse(changed, (isRead ? "" : UNREPORTED) + kindOf(changedPaths));
     }
 
+    /**
+     * Returns the keys and paths that the change alters, and that need a restart. A publisher cannot work that out for
+     * a path, because it does not read the document.
+     */
+    public static Set<String> alteredRestartKeys(Decoded before, Decoded after) {
+        Set<String> keys = new TreeSet<>(after.usage().restartKeys());
+        keys.retainAll(after.usage().valuesInEffect().isPresent() ? namesOfChangedValues(before, after) : Set.of());
+        return keys;
+    }
+
     /** Returns the names of the values in effect that the change adds, removes or alters. */
     private static Set<String> namesOfChangedValues(Decoded before, Decoded after) {
         Map<String, String> old = before.usage().valuesInEffect().orElse(Map.of());

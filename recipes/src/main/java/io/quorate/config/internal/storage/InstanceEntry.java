@@ -57,13 +57,15 @@ public record InstanceEntry(Key key, Instance instance, Fields fields) {
      * @param plainKeys the keys of the candidate that it reads as plain values
      * @param secretKeys the keys that it reads as secrets
      * @param use the part of the change that it uses, if the candidate is a canary for a share of the instances
+     * @param alteredRestartKeys for such a candidate, the keys and paths that it alters and that need a restart
      */
     public record Reply(
             Instance instance,
             ConfigCheck.Answer answer,
             Set<String> plainKeys,
             Set<String> secretKeys,
-            ChangeUse use) {}
+            ChangeUse use,
+            Set<String> alteredRestartKeys) {}
 
     private static final String HEADING = "quorate configuration status 1";
     private static final String ANSWER_HEADING = "answer";
@@ -112,9 +114,15 @@ public record InstanceEntry(Key key, Instance instance, Fields fields) {
      *
      * @param ignored the keys that the watcher already ignores. They are the first to be left out of a long list
      * @param use the result of {@link #describe}, if the publisher has asked for it
+     * @param altered the result of {@link ChangeUse#alteredRestartKeys} in that case, and otherwise empty
      */
     public static String answer(
-            ConfigEntries candidate, List<String> problems, KeyUsage usage, Set<String> ignored, Optional<String> use) {
+            ConfigEntries candidate,
+            List<String> problems,
+            KeyUsage usage,
+            Set<String> ignored,
+            Optional<String> use,
+            Set<String> altered) {
         List<Map.Entry<String, String>> unknown = usage.unknownKeys().entrySet().stream()
                 .sorted(Comparator.comparing(key -> ignored.contains(key.getKey())))
                 .toList();
@@ -127,6 +135,9 @@ public record InstanceEntry(Key key, Instance instance, Fields fields) {
                 .put("unchecked", lines(usage.uncheckedKeys().stream()));
         if (!problems.isEmpty()) {
             fields.put("refusal", printable(String.join("; ", problems), MAX_TEXT));
+        }
+        if (!altered.isEmpty()) {
+            fields.put("altered", lines(altered.stream()));
         }
         use.ifPresent(text -> fields.put("uses", text));
         return fields.format(ANSWER_HEADING).utf8();
@@ -193,7 +204,8 @@ public record InstanceEntry(Key key, Instance instance, Fields fields) {
                                     answer.get("unchecked").lines().toList()),
                             keys(candidate.keys(), answer.get("plain")),
                             keys(candidate.keys(), answer.get("secret")),
-                            new ChangeUse(keys(changed, uses), uses.substring(uses.indexOf(' ') + 1)));
+                            new ChangeUse(keys(changed, uses), uses.substring(uses.indexOf(' ') + 1)),
+                            answer.get("altered").lines().collect(Collectors.toSet()));
                 });
     }
 

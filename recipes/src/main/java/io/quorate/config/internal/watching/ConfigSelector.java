@@ -487,13 +487,15 @@ final class ConfigSelector<T> {
     String answerTo(ConfigEntries candidate, Optional<ConfigEntries> published) {
         List<String> problems = new ArrayList<>();
         ChangeUse.Decoded after = decode(candidate, problems);
+        Optional<ChangeUse.Decoded> before = published.map(entries -> decode(entries, new ArrayList<>()));
         return InstanceEntry.answer(
                 candidate,
                 problems,
                 after.usage(),
                 current == null ? Set.of() : current.snapshot().ignoredKeys(),
-                published.map(before -> InstanceEntry.describe(
-                        ChangeUse.between(decode(before, new ArrayList<>()), after), before.differenceTo(candidate))));
+                before.map(old -> InstanceEntry.describe(
+                        ChangeUse.between(old, after), old.entries().differenceTo(candidate))),
+                before.map(old -> ChangeUse.alteredRestartKeys(old, after)).orElse(Set.of()));
     }
 
     private ChangeUse.Decoded decode(ConfigEntries entries, List<String> problems) {

@@ -110,7 +110,7 @@ final class AnswersTest {
     private static Reply reply(Set<String> unapplied, Consumer<KeyUsage> codec) {
         KeyUsage usage = new KeyUsage();
         codec.accept(usage);
-        String answer = InstanceEntry.answer(AFTER, List.of(), usage, unapplied, Optional.empty());
+        String answer = InstanceEntry.answer(AFTER, List.of(), usage, unapplied, Optional.empty(), Set.of());
         return status(unapplied, Map.of(1L, answer)).replyTo(1, AFTER, Set.of()).orElseThrow();
     }
 

@@ -1,5 +1,6 @@
 package io.quorate.spring.internal.imports;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.quorate.config.ConfigCodec;
@@ -17,9 +18,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -44,6 +47,19 @@ final class ImportCodec implements ConfigCodec<ImportCodec.Imported> {
     record Imported(Map<String, String> properties, Map<String, String> keys, Map<String, String> tooLate) {
 
         static final Imported NOTHING = new Imported(Map.of(), Map.of(), Map.of());
+
+        /** Compares the order too, because Spring binds the entries of a map in that order. */
+        boolean hasSameProperties(Imported other) {
+            return List.copyOf(properties.entrySet()).equals(List.copyOf(other.properties.entrySet()));
+        }
+
+        private List<String> keysOf(Predicate<String> isChosen, Set<String> among) {
+            return among.stream()
+                    .filter(keys::containsKey)
+                    .filter(isChosen)
+                    .map(keys::get)
+                    .toList();
+        }
 
         /** Returns some properties together with all that their placeholders name. */
         Set<String> withParts(Predicate<String> isChosen) {
@@ -75,6 +91,12 @@ final class ImportCodec implements ConfigCodec<ImportCodec.Imported> {
      */
     private volatile Set<PropertyUse> unreliable = Set.of();
 
+    /** The values in the environment; null until the first change. This object's monitor guards it and the two sets. */
+    private @Nullable Imported applied;
+
+    private final Set<PropertyUse> ofNotedLazyBeans = new HashSet<>();
+    private final Set<String> keptByLazyBeans = new HashSet<>();
+
     ImportCodec(ImportRules rules, PropertyUses uses) {
         this.location = rules.marker().location();
         this.environment = rules.environment();
@@ -86,6 +108,27 @@ final class ImportCodec implements ConfigCodec<ImportCodec.Imported> {
         return Stream.concat(before.keySet().stream(), after.keySet().stream())
                 .filter(key -> !Objects.equals(before.get(key), after.get(key)))
                 .collect(Collectors.toSet());
+    }
+
+    /** Returns the properties that have changed places within a map. */
+    static Set<String> moved(Imported before, Imported after, ImportTrial trialOfAfter) {
+        Set<String> moved = new HashSet<>();
+        Map<?, List<String>> oldOrders = entriesByMap(before, after, trialOfAfter);
+        entriesByMap(after, before, trialOfAfter).forEach((map, order) -> {
+            List<String> oldOrder = requireNonNull(oldOrders.get(map));
+            IntStream.range(0, order.size())
+                    .filter(place -> !order.get(place).equals(oldOrder.get(place)))
+                    .forEach(place -> moved.add(order.get(place)));
+        });
+        return moved;
+    }
+
+    /** Returns the properties in each map that two revisions have in common, in the order of the first revision. */
+    private static Map<?, List<String>> entriesByMap(Imported values, Imported other, ImportTrial trial) {
+        return values.properties().keySet().stream()
+                .filter(property -> other.properties().containsKey(property)
+                        && trial.mapOf(property).isPresent())
+                .collect(Collectors.groupingBy(trial::mapOf));
     }
 
     ImportLocation location() {
@@ -128,7 +171,8 @@ final class ImportCodec implements ConfigCodec<ImportCodec.Imported> {
      * Reports which keys are unknown or unchecked, and which are secret or plain, so that tools may show them. A
      * property is <i>read</i> if the trial has taken its value from this import. It is <i>wanted</i> if the trial or a
      * condition has asked for it, even if another source has answered. Any other property is unknown if it lies below
-     * the prefix of a properties class. Elsewhere, the application may read it from the environment.
+     * the prefix of a properties class, unless that prefix is Spring's own. Elsewhere, the application may read it from
+     * the environment.
      */
     private void report(ConfigEntries entries, Candidate candidate, ImportTrial trial, KeyReport report) {
         Imported values = candidate.imported();
@@ -170,31 +214,63 @@ final class ImportCodec implements ConfigCodec<ImportCodec.Imported> {
         return rules.marker().wasUsed(RecordingSource.canonical(property));
     }
 
-    /** Returns the keys whose values differ from the initial ones, and that have a reader that keeps its value. */
+    /**
+     * Notes the values that the environment has from now on. Call it before they get there, so that each lazy bean
+     * counts for the revision that it has read.
+     */
+    synchronized void onApplying(Imported values) {
+        noteLazyBeans();
+        applied = values;
+    }
+
+    /** Returns the keys for which some reader keeps another value than a revision gives it. */
     Set<String> restartKeys(Imported values, ImportTrial trial) {
-        Imported first = initial;
-        Set<String> changed = first == null ? Set.of() : differences(first.properties(), values.properties());
-        if (first == null || changed.isEmpty()) {
-            return Set.of();
-        }
-        Set<String> keys = new HashSet<>();
-        addKeptKeys(changed, values, trial, keys);
-        // The revision has removed a property. Only a trial of the initial values finds its readers.
-        if (!trial.has(changed)) {
-            addKeptKeys(changed, first, trial(first), keys);
-        }
+        Set<String> keys = changedKeys(values, trial, each -> {
+            Set<String> kept = each.readBy(ImportCodec::keepsItsValues);
+            return property -> kept.contains(property) || each.isInLibrary(property) || wasUsedEarly(property);
+        });
+        keys.addAll(noteLazyBeans());
         return keys;
     }
 
-    /** Adds the changed keys whose old value some reader keeps until a restart. */
-    private void addKeptKeys(Set<String> changed, Imported values, ImportTrial trial, Set<String> keys) {
-        Set<String> kept = trial.readBy(reader -> !reader.followsChanges());
-        values.keys().forEach((property, key) -> {
-            if (changed.contains(property)
-                    && (kept.contains(property) || trial.isInLibrary(property) || wasUsedEarly(property))) {
-                keys.add(key);
+    /**
+     * Returns the keys that lazy beans have read while they differed from the initial values. Such a bean keeps its
+     * value even after a rollback.
+     */
+    private synchronized Set<String> noteLazyBeans() {
+        Set<PropertyUse> created = new HashSet<>(uses.ofLazyBeans());
+        created.removeIf(place -> !ofNotedLazyBeans.add(place) || !keepsItsValues(place));
+        Imported values = applied;
+        if (values != null && !created.isEmpty()) {
+            keptByLazyBeans.addAll(
+                    changedKeys(values, trial(values), each -> each.readBy(created::contains)::contains));
+        }
+        return Set.copyOf(keptByLazyBeans);
+    }
+
+    private static boolean keepsItsValues(PropertyUse place) {
+        return !place.reader().followsChanges();
+    }
+
+    /**
+     * Returns the keys of some properties that differ from the initial ones.
+     *
+     * @param choice chooses the properties by what a trial has found out about them
+     */
+    private Set<String> changedKeys(
+            Imported values, ImportTrial trial, Function<ImportTrial, Predicate<String>> choice) {
+        Set<String> keys = new HashSet<>();
+        Imported first = initial;
+        if (first != null) {
+            Set<String> changed = moved(first, values, trial);
+            changed.addAll(differences(first.properties(), values.properties()));
+            keys.addAll(values.keysOf(choice.apply(trial), changed));
+            // The revision has removed a property. Only a trial of the initial values finds its readers.
+            if (!trial.has(changed)) {
+                keys.addAll(first.keysOf(choice.apply(trial(first)), changed));
             }
-        });
+        }
+        return keys;
     }
 
     ImportTrial trial(Imported values) {

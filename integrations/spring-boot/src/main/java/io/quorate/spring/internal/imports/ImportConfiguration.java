@@ -75,7 +75,7 @@ public class ImportConfiguration {
         PropertyUses uses = new PropertyUses(
                 context.getBeanFactory(),
                 constraints.stream().map(Constraints::validator).toList(),
-                refresh.map(updates -> updates::mayRebind));
+                refresh.map(updates -> updates::follows));
         ConfigImports imports = new ConfigImports(context, uses, refresh);
         imports.load(quorate, properties.operationTimeout(), RolloutHealth.checkOf(context));
         guard.reportTo(uses::addResolved);

@@ -33,14 +33,16 @@ public interface PropertyUse {
      *     a place reads
      * @param unchecked each property whose value a check cannot try; the empty name has the same meaning
      * @param inLibrary each property of an object of a library, which may keep a copy of the old value
+     * @param maps each property that becomes a map, whose entries Spring binds in the order of their keys
      */
     record Findings(
             Set<ConfigurationPropertyName> secrets,
             Set<ConfigurationPropertyName> unchecked,
-            Set<ConfigurationPropertyName> inLibrary) {
+            Set<ConfigurationPropertyName> inLibrary,
+            Set<ConfigurationPropertyName> maps) {
 
         public Findings() {
-            this(new HashSet<>(), new HashSet<>(), new HashSet<>());
+            this(new HashSet<>(), new HashSet<>(), new HashSet<>(), new HashSet<>());
         }
     }
 

@@ -100,7 +100,8 @@ public final class RecordingSource extends MapPropertySource {
                 .orElse(null);
     }
 
-    private static boolean isImport(PropertySource<?> source) {
+    /** Returns whether a source holds the values of an import. */
+    public static boolean isImport(PropertySource<?> source) {
         return source.getName().startsWith(IMPORT);
     }
 

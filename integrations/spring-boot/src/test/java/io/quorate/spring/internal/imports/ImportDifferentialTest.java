@@ -78,10 +78,13 @@ import org.springframework.util.ClassUtils;
  * of intended differences.
  *
  * <ul>
+ *   <li>An import skips the classes that a change does not concern, and the beans that could not open again.
+ *       {@link ImportRestartTest} checks that.
  *   <li>An import creates the beans of the refresh scope again at once, not at their next use.
  *   <li>A removed key or section has no effect any more, as after a restart. Spring Cloud may keep its values.
  *   <li>The {@code EnvironmentChangeEvent} names each changed key of the import, also if another source hides the
- *       change. Its source is not the context. A revision that changes no key causes no refresh.
+ *       change. Its source is not the context. A revision that changes neither a key nor the order of the keys causes
+ *       no refresh.
  * </ul>
  */
 @Full

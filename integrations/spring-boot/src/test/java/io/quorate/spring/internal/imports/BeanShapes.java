@@ -1,0 +1,479 @@
+package io.quorate.spring.internal.imports;
+
+import static java.util.Objects.requireNonNullElse;
+
+import com.zaxxer.hikari.HikariDataSource;
+import jakarta.annotation.PostConstruct;
+import jakarta.annotation.PreDestroy;
+import jakarta.validation.constraints.NotBlank;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.mybatis.spring.boot.autoconfigure.MybatisAutoConfiguration;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.cloud.context.config.annotation.RefreshScope;
+import org.springframework.context.EnvironmentAware;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.Environment;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.concurrent.ThreadPoolExecutorFactoryBean;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+import org.springframework.validation.annotation.Validated;
+
+/**
+ * An application with one bean for each way in which ordinary applications read properties, for
+ * {@link ImportRestartTest}. Each of its own classes shows its values in {@code toString}.
+ */
+@Configuration(proxyBeanMethods = false)
+@AutoConfigurationPackage
+@EnableScheduling
+@EnableConfigurationProperties(BeanShapes.Fixed.class)
+@ImportAutoConfiguration(MybatisAutoConfiguration.class)
+class BeanShapes {
+
+    static class Plain {
+        private final Nested nested = new Nested();
+        private List<String> zones = new ArrayList<>(List.of("home"));
+        private int size = 1;
+        private Integer limit = 7;
+        private @Nullable Nested optional;
+
+        static class Nested {
+            private String name = "none";
+            private Integer limit = 8;
+
+            void setLimit(Integer limit) {
+                this.limit = limit;
+            }
+
+            @Override
+            public String toString() {
+                return name + limit;
+            }
+
+            void setName(String name) {
+                this.name = name;
+            }
+        }
+
+        Nested getNested() {
+            return nested;
+        }
+
+        @Nullable
+        Nested getOptional() {
+            return optional;
+        }
+
+        void setOptional(Nested optional) {
+            this.optional = optional;
+        }
+
+        List<String> getZones() {
+            return zones;
+        }
+
+        void setZones(List<String> zones) {
+            this.zones = zones;
+        }
+
+        void setSize(int size) {
+            this.size = size;
+        }
+
+        void setLimit(Integer limit) {
+            this.limit = limit;
+        }
+
+        @Override
+        public String toString() {
+            return List.of(nested, zones, size, limit) + " " + optional;
+        }
+    }
+
+    /** Its getters return something else than its setters take. */
+    static class Getters {
+        static final int RETRIES = 99;
+
+        private int connect = 5;
+        private @Nullable Integer read;
+        private long seconds = 5;
+        private @Nullable String proxy;
+        private int retries = 3;
+        private long millis = 2_000;
+        private Duration pause = Duration.ofSeconds(4);
+
+        void setConnect(int connect) {
+            this.connect = connect;
+        }
+
+        int getRead() {
+            return read == null ? connect : read;
+        }
+
+        void setRead(int read) {
+            this.read = read;
+        }
+
+        long getSeconds() {
+            return seconds * 1_000;
+        }
+
+        void setSeconds(long seconds) {
+            this.seconds = seconds;
+        }
+
+        Optional<String> getProxy() {
+            return Optional.ofNullable(proxy);
+        }
+
+        void setProxy(String proxy) {
+            this.proxy = proxy;
+        }
+
+        int getRetries() {
+            return retries;
+        }
+
+        void setRetries(int retries) {
+            this.retries = retries;
+        }
+
+        long getMillis() {
+            return millis / 1_000;
+        }
+
+        void setMillis(long seconds) {
+            this.millis = seconds * 1_000;
+        }
+
+        long getPause() {
+            return pause.toSeconds();
+        }
+
+        void setPause(long seconds) {
+            this.pause = Duration.ofSeconds(seconds);
+        }
+
+        @Override
+        public String toString() {
+            return List.of(getRead(), getSeconds(), getProxy(), retries, millis, pause)
+                    .toString();
+        }
+    }
+
+    /** The first matching entry of such a map counts, so their order matters. */
+    static class Routes {
+        private final Map<String, String> fixed = new LinkedHashMap<>(Map.of("health", "open"));
+        private @Nullable Map<String, String> settable;
+
+        Map<String, String> getFixed() {
+            return fixed;
+        }
+
+        @Nullable
+        Map<String, String> getSettable() {
+            return settable;
+        }
+
+        void setSettable(Map<String, String> settable) {
+            this.settable = settable;
+        }
+
+        @Override
+        public String toString() {
+            return fixed + " " + settable;
+        }
+    }
+
+    @ConfigurationProperties("shop.fixed")
+    record Fixed(@DefaultValue("0") int size, @DefaultValue Map<String, String> routes) {}
+
+    /** The base of the classes that have one property. */
+    static class Named {
+        String name = "none";
+
+        String getName() {
+            return name;
+        }
+
+        void setName(String name) {
+            this.name = name;
+        }
+
+        @Override
+        public String toString() {
+            return name;
+        }
+    }
+
+    @Validated
+    static class Required {
+        @NotBlank
+        private @Nullable String name;
+
+        void setName(String name) {
+            this.name = name;
+        }
+
+        @Override
+        public String toString() {
+            return String.valueOf(name);
+        }
+    }
+
+    @Validated
+    static class WithValue extends Named {
+        @Value("${spring.application.name}")
+        @NotBlank
+        @Nullable
+        String application;
+    }
+
+    /** Its setter reads another bean. */
+    static class FromBean extends Named {
+        private final Supplier<String> other;
+
+        FromBean(Supplier<String> other) {
+            this.other = other;
+        }
+
+        @Override
+        void setName(String name) {
+            super.setName(name + other.get());
+        }
+    }
+
+    static class FromEnvironment extends Named {
+        @Autowired
+        Environment environment = new StandardEnvironment();
+
+        @Override
+        void setName(String name) {
+            super.setName(name + environment.getProperty("info.region", ""));
+        }
+    }
+
+    static class FromAware extends FromEnvironment implements EnvironmentAware {
+        @Override
+        public void setEnvironment(Environment environment) {
+            this.environment = environment;
+        }
+    }
+
+    static class Derived extends Named {
+        String upper = "";
+
+        void derive() {
+            upper = name + "!";
+        }
+
+        @Override
+        public String toString() {
+            return upper;
+        }
+    }
+
+    static class Initialized extends Derived {
+        @PostConstruct
+        void initialize() {
+            derive();
+        }
+    }
+
+    /** Has a pool that does not open again. */
+    static class Service extends Named {
+        ExecutorService pool = Executors.newSingleThreadExecutor();
+
+        @PreDestroy
+        public void close() {
+            pool.shutdown();
+        }
+    }
+
+    static class Reopening extends Service implements AutoCloseable {
+        @PostConstruct
+        void open() {
+            pool = Executors.newSingleThreadExecutor();
+        }
+    }
+
+    static class Database extends HikariDataSource {}
+
+    static class Report {
+        @Scheduled(cron = "0 0 0 1 1 *")
+        void print() {}
+    }
+
+    @Bean
+    @ConfigurationProperties("shop.plain")
+    Plain plain() {
+        return new Plain();
+    }
+
+    /** Its prefix lies above those of the other beans. */
+    @Bean
+    @ConfigurationProperties("shop")
+    Named outer() {
+        return new Named();
+    }
+
+    @Bean
+    @ConfigurationProperties("shop.getters")
+    Getters getters() {
+        return new Getters();
+    }
+
+    @Bean
+    @ConfigurationProperties("shop.routes")
+    Routes routes() {
+        return new Routes();
+    }
+
+    @Bean
+    @ConfigurationProperties("shop.required")
+    Required required() {
+        return new Required();
+    }
+
+    @Bean
+    @ConfigurationProperties("shop.with-value")
+    WithValue withValue() {
+        return new WithValue();
+    }
+
+    @Bean
+    @ConfigurationProperties("shop.from-bean")
+    FromBean fromBean(Getters getters) {
+        return new FromBean(() -> String.valueOf(getters.getRetries()));
+    }
+
+    @Bean
+    Supplier<String> retries(Getters getters) {
+        return () -> String.valueOf(getters.getRetries());
+    }
+
+    @Bean
+    @ConfigurationProperties("shop.from-chain")
+    FromBean fromChain(Supplier<String> retries) {
+        return new FromBean(retries);
+    }
+
+    @Bean
+    @ConfigurationProperties("shop.from-environment")
+    FromEnvironment fromEnvironment() {
+        return new FromEnvironment();
+    }
+
+    @Bean
+    @ConfigurationProperties("shop.from-aware")
+    FromAware fromAware() {
+        return new FromAware();
+    }
+
+    @Bean
+    @ConfigurationProperties("shop.initialized")
+    Initialized initialized() {
+        return new Initialized();
+    }
+
+    @Bean(initMethod = "derive")
+    @ConfigurationProperties("shop.init-method")
+    Derived initMethod() {
+        return new Derived();
+    }
+
+    /** Depends on a bean that each change binds again. */
+    @Bean
+    @ConfigurationProperties("shop.reopening")
+    Reopening reopening(Initialized initialized) {
+        return new Reopening();
+    }
+
+    @Bean
+    @ConfigurationProperties("shop.service")
+    Service service() {
+        return new Service();
+    }
+
+    /** Its declared class cannot be closed. */
+    @Bean
+    @ConfigurationProperties("shop.subclass")
+    Named subclass() {
+        return new Service();
+    }
+
+    @Bean
+    @RefreshScope
+    @ConfigurationProperties("shop.scoped")
+    Named scoped() {
+        return new Service();
+    }
+
+    @Bean
+    @ConfigurationProperties("shop.scheduler")
+    ThreadPoolTaskScheduler taskScheduler() {
+        return new ThreadPoolTaskScheduler();
+    }
+
+    @Bean
+    Report report() {
+        return new Report();
+    }
+
+    @Bean
+    @ConfigurationProperties("shop.executor")
+    ThreadPoolTaskExecutor executor() {
+        return new ThreadPoolTaskExecutor();
+    }
+
+    @Bean
+    @ConfigurationProperties("shop.factory")
+    ThreadPoolExecutorFactoryBean factory() {
+        return new ThreadPoolExecutorFactoryBean();
+    }
+
+    @Bean
+    @ConfigurationProperties("shop.database")
+    Database database() {
+        return new Database();
+    }
+
+    @Bean
+    @Lazy
+    StringBuilder lazyValue(@Value("${shop.greeting:#{null}}") @Nullable String greeting) {
+        return new StringBuilder(requireNonNullElse(greeting, "none"));
+    }
+
+    @Bean
+    @Lazy
+    @ConfigurationProperties("shop.lazy-plain")
+    Plain lazyPlain() {
+        return new Plain();
+    }
+
+    @Bean
+    @Lazy
+    @ConfigurationProperties("shop.lazy-service")
+    Service lazyService() {
+        return new Service();
+    }
+}

@@ -1,0 +1,379 @@
+package io.quorate.spring.internal.imports;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.quorate.config.ConfigEntries;
+import io.quorate.config.ConfigPublisher.Status.Instance;
+import io.quorate.config.ConfigUpdate;
+import io.quorate.support.Gate;
+import io.quorate.support.Seeds;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.apache.ibatis.session.SqlSessionFactory;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.beans.factory.config.DestructionAwareBeanPostProcessor;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.context.ConfigurationPropertiesAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBindException;
+import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+
+/**
+ * Publishes, removes, reorders and rolls back generated keys of {@link BeanShapes}. After each step, each bean must
+ * have the values of an application that is started on the same text without Quorate, or the status must name one of
+ * its keys as needing a restart. A bean that the step does not concern must be neither bound again nor closed.
+ *
+ * <p>These differences are intended. The guide has the same list.
+ *
+ * <ul>
+ *   <li>Each change replaces all beans of the refresh scope.
+ *   <li>Each change binds a class again that has {@code @PostConstruct} or {@code afterPropertiesSet} but cannot be
+ *       closed, or that is {@code ApplicationContextAware} or {@code BeanFactoryAware}.
+ *   <li>A value that the application's code has copied stays, as does a default that {@code @PostConstruct} has filled
+ *       in.
+ * </ul>
+ */
+@Gate
+final class ImportRestartTest extends ImportFixture {
+
+    private static final int STEPS = 12;
+    private static final Set<String> TOUCHED_BY_EACH_CHANGE = Set.of("scopedTarget.scoped", "initialized");
+    private static final List<String> LAZY = List.of("lazyValue", "lazyPlain", "lazyService");
+    private static final String REQUIRED = "shop.required.name";
+
+    /** Each row has a key and its values. */
+    private static final List<List<String>> KEYS = Stream.of(
+                    "shop.name a b",
+                    "info.region eu us",
+                    "shop.greeting moin hola",
+                    "info.limit 1 2",
+                    "shop.plain.size 2 3 ${shop.getters.connect:4}",
+                    "shop.plain.zones a a,b",
+                    "shop.plain.nested.name a ${info.region:b}",
+                    "shop.plain.optional.name a b",
+                    "shop.plain.nested.limit 1 ${info.limit:}",
+                    "shop.getters.connect 30 40",
+                    "shop.getters.read 1 2",
+                    "shop.getters.seconds 1 2",
+                    "shop.getters.proxy a b",
+                    "shop.getters.retries 1 2",
+                    "shop.getters.millis 7 8",
+                    "shop.getters.pause 7 8",
+                    "shop.routes.fixed.admin a b",
+                    "shop.routes.fixed.all a b",
+                    "shop.routes.fixed.api a b",
+                    "shop.routes.settable.admin a b",
+                    "shop.routes.settable.all a b",
+                    "shop.routes.settable.api a b",
+                    "shop.fixed.size 1 2",
+                    "shop.fixed.routes.admin a",
+                    "shop.fixed.routes.all a",
+                    REQUIRED + " a b",
+                    "shop.with-value.name a b",
+                    "shop.initialized.name a b",
+                    "shop.init-method.name a b",
+                    "shop.reopening.name a b",
+                    "shop.service.name a b",
+                    "shop.subclass.name a b",
+                    "shop.scoped.name a b",
+                    "shop.scheduler.pool-size 2 3",
+                    "shop.executor.core-pool-size 2 3",
+                    "shop.factory.core-pool-size 2 3",
+                    "shop.database.maximum-pool-size 2 3",
+                    "shop.lazy-plain.size 2 3",
+                    "shop.lazy-service.name a b",
+                    "mybatis.configuration.default-executor-type reuse batch")
+            .map(row -> List.of(row.split(" ")))
+            .toList();
+
+    /** The application's own properties, which have a lower precedence than the import. */
+    private static final String LOCAL = """
+            spring.application.name=shop
+            spring.main.banner-mode=off
+            shop.plain.limit=${info.limit:}
+            shop.plain.optional.limit=${info.limit:}
+            shop.routes.settable.local=x
+            shop.from-bean.name=x
+            shop.from-chain.name=x
+            shop.from-environment.name=x
+            shop.from-aware.name=x
+            shop.database.jdbc-url=jdbc:h2:mem:shapes
+            """;
+
+    /**
+     * A bean and the keys that concern it.
+     *
+     * @param follows whether it must have the right values without a restart
+     * @param keys the beginnings of those keys
+     */
+    private record Shape(String bean, boolean follows, Function<Object, Object> values, List<String> keys) {
+
+        static Shape live(String bean, String... keys) {
+            return new Shape(bean, true, String::valueOf, List.of(keys));
+        }
+
+        static Shape kept(String bean, String key) {
+            return new Shape(bean, false, String::valueOf, List.of(key));
+        }
+
+        static <T> Shape kept(String bean, String key, Class<T> type, Function<T, Object> values) {
+            return new Shape(bean, false, values.compose(type::cast), List.of(key));
+        }
+
+        boolean reads(String key) {
+            return keys.stream().anyMatch(key::startsWith);
+        }
+    }
+
+    private static final List<Shape> SHAPES = List.of(
+            Shape.live("plain", "shop.plain.", "info.limit", "info.region", "shop.getters.connect"),
+            Shape.live("outer", "shop.name"),
+            Shape.live("getters", "shop.getters."),
+            Shape.live("routes", "shop.routes."),
+            Shape.live("required", "shop.required."),
+            Shape.live("withValue", "shop.with-value."),
+            Shape.live("fromBean", "shop.getters."),
+            Shape.live("fromChain", "shop.getters."),
+            Shape.live("fromEnvironment", "info.region"),
+            Shape.live("fromAware", "info.region"),
+            Shape.live("initialized", "shop.initialized."),
+            Shape.live("reopening", "shop.reopening.", "shop.initialized."),
+            Shape.live("scoped", "shop.scoped."),
+            Shape.live("lazyPlain", "shop.lazy-plain."),
+            Shape.kept("shop.fixed-" + BeanShapes.Fixed.class.getName(), "shop.fixed."),
+            Shape.kept("initMethod", "shop.init-method."),
+            Shape.kept("service", "shop.service."),
+            Shape.kept("subclass", "shop.subclass."),
+            Shape.kept("lazyValue", "shop.greeting"),
+            Shape.kept("lazyService", "shop.lazy-service."),
+            Shape.kept("taskScheduler", "shop.scheduler.", ThreadPoolTaskScheduler.class, ImportRestartTest::poolSize),
+            Shape.kept("executor", "shop.executor.", ThreadPoolTaskExecutor.class, pool -> pool.getCorePoolSize()),
+            Shape.kept("factory", "shop.factory.", ThreadPoolExecutor.class, pool -> pool.getCorePoolSize()),
+            Shape.kept("database", "shop.database.", HikariDataSource.class, pool -> pool.getMaximumPoolSize()),
+            Shape.kept(
+                    "sqlSessionFactory",
+                    "mybatis.",
+                    SqlSessionFactory.class,
+                    sessions -> sessions.getConfiguration().getDefaultExecutorType()),
+            new Shape(
+                    "mybatis-org.mybatis.spring.boot.autoconfigure.MybatisProperties",
+                    false,
+                    any -> "",
+                    List.of("mybatis.")));
+
+    /** The beans that were initialized or destroyed during the present step. */
+    private final Set<String> touched = ConcurrentHashMap.newKeySet();
+
+    /** The properties of each revision, in their order. */
+    private final List<Map<String, String>> revisions = new ArrayList<>();
+
+    @TempDir
+    @SuppressWarnings("NullAway.Init")
+    Path directory;
+
+    static LongStream seeds() {
+        return Seeds.stream(24);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void beansEqualThoseOfARestartedApplication(long seed) throws IOException, InterruptedException, SQLException {
+        Random random = new Random(seed);
+        boolean isDocument = seed % 3 != 0;
+        Files.writeString(directory.resolve("application.properties"), LOCAL);
+        Map<String, String> first = edited(Map.of(), random, 15, isDocument);
+        first.put(REQUIRED, "a");
+        revisions.add(isDocument ? first : new TreeMap<>(first));
+        prices.publish(updateTo(revisions.get(0), isDocument));
+        ConfigurableApplicationContext shop =
+                start(BeanShapes.class, "quorate:prices?allow=shop&allow=info&allow=mybatis", local());
+        recordTouches(shop);
+
+        for (int step = 1; step <= STEPS; step++) {
+            createALazyBean(shop, random);
+            Map<String, String> before = revisions.get(revisions.size() - 1);
+            int earlier = random.nextInt(4) == 0 ? random.nextInt(revisions.size()) : -1;
+            Map<String, String> next = earlier < 0 ? edited(before, random, 6, isDocument) : revisions.get(earlier);
+            ConfigUpdate update = earlier < 0 ? updateTo(next, isDocument) : ConfigUpdate.rollbackTo(earlier + 1);
+            String input = "seed " + seed + ", step " + step + ":\n" + yaml(before) + "and then:\n" + yaml(next);
+            if (!next.containsKey(REQUIRED)) {
+                assertThatThrownBy(() -> restartOn(next)).isInstanceOf(ConfigurationPropertiesBindException.class);
+                assertRefused(update, "shop.required.name: must not be blank");
+            } else if (!yaml(next).equals(yaml(before))) {
+                touched.clear();
+                Instance status = apply(update);
+                revisions.add(next);
+                assertThat(status.refusal()).as(input).isEmpty();
+                assertThat(status.problem()).as(input).isEmpty();
+                assertUntouched(before, next, input);
+                assertLikeARestart(shop, next, status, input);
+                assertWorking(shop);
+            }
+        }
+    }
+
+    private void assertUntouched(Map<String, String> before, Map<String, String> next, String input) {
+        Set<String> concerned = new HashSet<>(TOUCHED_BY_EACH_CHANGE);
+        for (Shape shape : SHAPES) {
+            if (ImportCodec.differences(before, next).stream().anyMatch(shape::reads)
+                    || !routes(before, shape).equals(routes(next, shape))) {
+                concerned.add(shape.bean());
+            }
+        }
+        assertThat(touched).as("touched in %s", input).isSubsetOf(concerned);
+    }
+
+    /** Returns the keys of a bean's maps in their order. */
+    private static List<String> routes(Map<String, String> properties, Shape shape) {
+        return properties.keySet().stream()
+                .filter(key -> key.contains(".routes.") && shape.reads(key))
+                .toList();
+    }
+
+    private void assertLikeARestart(
+            ConfigurableApplicationContext shop, Map<String, String> properties, Instance status, String input)
+            throws IOException {
+        try (ConfigurableApplicationContext restarted = restartOn(properties)) {
+            for (Shape shape : SHAPES) {
+                boolean isNamed = status.restartKeys().stream().anyMatch(shape::reads);
+                if (shape.follows()) {
+                    assertThat(isNamed)
+                            .as("%s needs a restart in %s", shape.bean(), input)
+                            .isFalse();
+                }
+                if (exists(shop, shape) && (shape.follows() || !isNamed)) {
+                    assertThat(shape.values().apply(shop.getBean(shape.bean())))
+                            .as("%s in %s", shape.bean(), input)
+                            .isEqualTo(shape.values().apply(restarted.getBean(shape.bean())));
+                }
+            }
+        }
+    }
+
+    private static boolean exists(ConfigurableApplicationContext shop, Shape shape) {
+        return !LAZY.contains(shape.bean()) || shop.getBeanFactory().containsSingleton(shape.bean());
+    }
+
+    private static void assertWorking(ConfigurableApplicationContext shop) throws SQLException {
+        List<Executor> pools = new ArrayList<>();
+        List.of("taskScheduler", "executor", "factory").forEach(name -> pools.add(shop.getBean(name, Executor.class)));
+        List.of("service", "subclass", "reopening")
+                .forEach(name -> pools.add(shop.getBean(name, BeanShapes.Service.class).pool));
+        pools.forEach(
+                pool -> assertThat(CompletableFuture.runAsync(() -> {}, pool)).succeedsWithin(LIMIT));
+        // The only delayed task is that of the @Scheduled method.
+        assertThat(shop.getBean(ThreadPoolTaskScheduler.class)
+                        .getScheduledThreadPoolExecutor()
+                        .getQueue())
+                .hasSize(1);
+        try (Connection connection = shop.getBean(HikariDataSource.class).getConnection()) {
+            assertThat(connection.isValid(0)).isTrue();
+        }
+    }
+
+    private static Object poolSize(ThreadPoolTaskScheduler scheduler) {
+        return scheduler.getScheduledThreadPoolExecutor().getCorePoolSize();
+    }
+
+    private static void createALazyBean(ConfigurableApplicationContext shop, Random random) {
+        if (random.nextBoolean()) {
+            shop.getBean(LAZY.get(random.nextInt(LAZY.size())));
+        }
+    }
+
+    private void recordTouches(ConfigurableApplicationContext shop) {
+        shop.getBeanFactory().addBeanPostProcessor(new DestructionAwareBeanPostProcessor() {
+            @Override
+            public Object postProcessBeforeInitialization(Object bean, String name) {
+                // Spring also initializes objects that are no beans, such as the validators of constraints.
+                if (shop.containsBeanDefinition(name)) {
+                    touched.add(name);
+                }
+                return bean;
+            }
+
+            /** The name that Spring passes here may be that of the class. */
+            @Override
+            public void postProcessBeforeDestruction(Object bean, String any) {
+                Stream.of(shop.getBeanFactory().getSingletonNames())
+                        .filter(name -> shop.getBeanFactory().getSingleton(name) == bean)
+                        .forEach(touched::add);
+            }
+        });
+    }
+
+    /** Starts the control, which has no Quorate. */
+    private ConfigurableApplicationContext restartOn(Map<String, String> properties) throws IOException {
+        Path file = Files.writeString(directory.resolve("imported.yml"), yaml(properties));
+        List<String> arguments = new ArrayList<>(List.of(local()));
+        arguments.add("--spring.config.additional-location=file:" + file);
+        return new SpringApplicationBuilder(
+                        BeanShapes.class,
+                        RefreshAutoConfiguration.class,
+                        ConfigurationPropertiesAutoConfiguration.class)
+                .web(WebApplicationType.NONE)
+                .run(arguments.toArray(String[]::new));
+    }
+
+    private String[] local() {
+        return new String[] {"--spring.config.location=file:" + directory + "/"};
+    }
+
+    /** Sets and removes up to a number of keys. In a document, they go to any place, and the order may change. */
+    private static Map<String, String> edited(Map<String, String> before, Random random, int most, boolean isDocument) {
+        List<Map.Entry<String, String>> entries = new ArrayList<>(before.entrySet());
+        for (int edits = random.nextInt(most + 1); edits > 0; edits--) {
+            List<String> row = KEYS.get(random.nextInt(KEYS.size()));
+            boolean wasSet = entries.removeIf(entry -> entry.getKey().equals(row.get(0)));
+            if (!wasSet || random.nextInt(3) == 0) {
+                String value = row.get(random.nextInt(1, row.size()));
+                entries.add(random.nextInt(entries.size() + 1), Map.entry(row.get(0), value));
+            }
+        }
+        if (random.nextInt(4) == 0) {
+            Collections.shuffle(entries, random);
+        }
+        Map<String, String> next = isDocument ? new LinkedHashMap<>() : new TreeMap<>();
+        entries.forEach(entry -> next.put(entry.getKey(), entry.getValue()));
+        return next;
+    }
+
+    private static ConfigUpdate updateTo(Map<String, String> properties, boolean isDocument) {
+        return isDocument
+                ? document(yaml(properties))
+                : ConfigUpdate.replaceAll(ConfigEntries.ofText(properties)).checkWithin(LIMIT);
+    }
+
+    private static String yaml(Map<String, String> properties) {
+        return properties.entrySet().stream()
+                .map(entry -> entry.getKey() + ": '" + entry.getValue() + "'\n")
+                .collect(Collectors.joining());
+    }
+}

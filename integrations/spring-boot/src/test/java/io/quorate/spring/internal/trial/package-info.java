@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.spring.internal.trial;
+
+import org.jspecify.annotations.NullMarked;
