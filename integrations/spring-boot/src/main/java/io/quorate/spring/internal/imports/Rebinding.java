@@ -21,13 +21,10 @@ enum Rebinding {
     NEVER,
 
     /**
-     * For a bean that closes in {@code @PreDestroy} and opens in {@code @PostConstruct}. It does so only for the
-     * properties that it reads, and for those of the beans that are injected into it.
+     * For a bean that holds values, or that closes in {@code @PreDestroy} and opens in {@code @PostConstruct}. A change
+     * concerns it if it reads a changed property, or depends on a bean that does.
      */
-    FOR_DIRECT_INPUTS,
-
-    /** For a bean that holds values. Its setters may also read a property through a chain of other beans. */
-    FOR_ALL_INPUTS,
+    IF_CONCERNED,
 
     /** For a bean with an init callback or with access to all beans, because we cannot see all that it reads. */
     ALWAYS;
@@ -38,7 +35,7 @@ enum Rebinding {
         }
         boolean opens = hasMethodWith("PostConstruct", type);
         if (hasMethodWith("PreDestroy", type)) {
-            return opens && !extendsCloseableClass(type) ? FOR_DIRECT_INPUTS : NEVER;
+            return opens && !extendsCloseableClass(type) ? IF_CONCERNED : NEVER;
         }
         if (AutoCloseable.class.isAssignableFrom(type)) {
             return NEVER;
@@ -47,7 +44,7 @@ enum Rebinding {
                 || InitializingBean.class.isAssignableFrom(type)
                 || ApplicationContextAware.class.isAssignableFrom(type)
                 || BeanFactoryAware.class.isAssignableFrom(type);
-        return mayReadAnything ? ALWAYS : FOR_ALL_INPUTS;
+        return mayReadAnything ? ALWAYS : IF_CONCERNED;
     }
 
     /** A library's pool does not open again, whatever annotations its subclass has. */

@@ -7,11 +7,15 @@ import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
 import jakarta.validation.constraints.NotBlank;
 import java.time.Duration;
+import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
@@ -120,6 +124,17 @@ class BeanShapes {
         private int retries = 3;
         private long millis = 2_000;
         private Duration pause = Duration.ofSeconds(4);
+        private @Nullable String zone;
+        private ZoneId parsedZone = ZoneId.of("UTC");
+
+        String getZone() {
+            return requireNonNullElse(zone, "UTC");
+        }
+
+        void setZone(String zone) {
+            this.zone = zone;
+            this.parsedZone = ZoneId.of(zone);
+        }
 
         void setConnect(int connect) {
             this.connect = connect;
@@ -175,7 +190,7 @@ class BeanShapes {
 
         @Override
         public String toString() {
-            return List.of(getRead(), getSeconds(), getProxy(), retries, millis, pause)
+            return List.of(getRead(), getSeconds(), getProxy(), retries, millis, pause, parsedZone)
                     .toString();
         }
     }
@@ -183,7 +198,12 @@ class BeanShapes {
     /** The first matching entry of such a map counts, so their order matters. */
     static class Routes {
         private final Map<String, String> fixed = new LinkedHashMap<>(Map.of("health", "open"));
+        private final Map<Locale, String> sorted = new TreeMap<>(Comparator.comparing(Locale::toString));
         private @Nullable Map<String, String> settable;
+
+        Routes() {
+            sorted.put(Locale.ENGLISH, "hello");
+        }
 
         Map<String, String> getFixed() {
             return fixed;
@@ -198,9 +218,13 @@ class BeanShapes {
             this.settable = settable;
         }
 
+        Map<Locale, String> getSorted() {
+            return sorted;
+        }
+
         @Override
         public String toString() {
-            return fixed + " " + settable;
+            return sorted + " " + new TreeMap<>(fixed) + " " + settable;
         }
     }
 
@@ -313,6 +337,16 @@ class BeanShapes {
         @PostConstruct
         void open() {
             pool = Executors.newSingleThreadExecutor();
+        }
+    }
+
+    /** Spring gives the subclass of such a class access to all beans. */
+    @Configuration
+    @ConfigurationProperties("shop.with-bean")
+    static class WithBeanMethod extends Named {
+        @Bean
+        Character initial() {
+            return 'a';
         }
     }
 

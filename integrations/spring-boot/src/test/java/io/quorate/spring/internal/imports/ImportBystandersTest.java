@@ -10,15 +10,21 @@ import io.quorate.spring.ClusterScheduled;
 import io.quorate.spring.internal.annotations.RecipeLifecycle;
 import io.quorate.support.Gate;
 import io.quorate.support.RealTime;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -39,19 +45,36 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 @Gate
 final class ImportBystandersTest extends ImportFixture {
 
-    private static final String IMPORT = "quorate:prices?allow=shop&allow=mybatis&allow=logging.level&allow=management";
+    private static final String IMPORT =
+            "quorate:prices?allow=shop&allow=info&allow=mybatis&allow=logging.level&allow=management";
     private static final Rollout AT_ONCE = Rollout.inStages("1").bake(Duration.ofMillis(1));
 
     /** Lets a job's run go on for 250 ms after the job is closed. */
     private static final String SHORT_GRACE = "--spring.lifecycle.timeout-per-shutdown-phase=300ms";
 
+    @TempDir
+    @SuppressWarnings("NullAway.Init")
+    Path directory;
+
     private ConfigurableApplicationContext startShapes() throws InterruptedException {
+        return startWith(Map.of());
+    }
+
+    /** Starts the shapes with a file of their own, which has a lower precedence than the import. */
+    private ConfigurableApplicationContext startWith(Map<String, String> local) throws InterruptedException {
         prices.publish(set("shop.required.name", "a"));
+        Path file = directory.resolve("local.properties");
+        try {
+            Files.write(file, local.entrySet().stream().map(String::valueOf).toList());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
         return start(
                 BeanShapes.class,
-                IMPORT,
+                "file:" + file + "," + IMPORT,
                 "--spring.application.name=shop",
                 "--spring.autoconfigure.exclude=",
+                "--encrypt.key=" + EarlyImportFixture.KEY,
                 "--shop.database.jdbc-url=jdbc:h2:mem:shapes");
     }
 
@@ -113,15 +136,43 @@ final class ImportBystandersTest extends ImportFixture {
 
     @Test
     void swappedEntriesReachASetterAndNeedARestartInARecord() throws InterruptedException {
-        String text = "shop: {required.name: a, routes.settable: {%1$s: x, %2$s: x}, fixed.routes: {%1$s: x, %2$s: x}}";
+        String text =
+                "shop: {required.name: a, routes.settable: &map {%s: x, %s: x}, routes.fixed: *map, fixed.routes: *map}";
+        prices.publish(document(text.formatted("all", "admin")));
         ConfigurableApplicationContext shop = startShapes();
-        apply(document(text.formatted("all", "admin")));
-        shop.close();
-        shop = start(BeanShapes.class, IMPORT, "--spring.application.name=shop");
 
         assertThat(apply(document(text.formatted("admin", "all"))).restartKeys())
                 .containsExactly("shop.fixed.routes.admin", "shop.fixed.routes.all");
         assertThat(shop.getBean(BeanShapes.Routes.class).getSettable()).hasToString("{admin=x, all=x}");
+        assertThat(shop.getBean(BeanShapes.Routes.class).getFixed()).hasToString("{health=open, admin=x, all=x}");
+    }
+
+    @Test
+    void mapKeepsItsOtherEntriesWhileOneComesAndGoes() throws InterruptedException {
+        BeanShapes.Routes routes =
+                startWith(Map.of("shop.routes.fixed.local", "x")).getBean(BeanShapes.Routes.class);
+        routes.getFixed().put("added", "by the application");
+        List<Map.Entry<String, String>> before = List.copyOf(routes.getFixed().entrySet());
+
+        apply(set("shop.routes.fixed.debug", "on"));
+        apply(ConfigUpdate.create().remove("shop.routes.fixed.debug"));
+
+        // A map has another object for an entry that was absent for a moment.
+        assertThat(routes.getFixed().entrySet())
+                .usingElementComparator((one, other) -> one == other ? 0 : 1)
+                .containsExactlyElementsOf(before);
+    }
+
+    @Test
+    void placeholderFollowsAnImportThatOverridesAnEncryptedValue() throws InterruptedException {
+        Object bean = startWith(Map.of(
+                        "info.secret", EarlyImportFixture.cipher("old"), "shop.with-value.name", "${info.secret}"))
+                .getBean("withValue");
+        assertThat(bean).hasToString("old");
+
+        apply(set("info.secret", EarlyImportFixture.cipher("new")));
+
+        assertThat(bean).hasToString("new");
     }
 
     @EnableConfigurationProperties(WebEndpointProperties.class)

@@ -58,6 +58,7 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
  *       closed, or that is {@code ApplicationContextAware} or {@code BeanFactoryAware}.
  *   <li>A value that the application's code has copied stays, as does a default that {@code @PostConstruct} has filled
  *       in.
+ *   <li>A map without a setter gets a new entry at its end.
  * </ul>
  */
 @Gate
@@ -86,6 +87,9 @@ final class ImportRestartTest extends ImportFixture {
                     "shop.getters.retries 1 2",
                     "shop.getters.millis 7 8",
                     "shop.getters.pause 7 8",
+                    "shop.getters.zone Asia/Tokyo",
+                    "shop.routes.sorted.fr salut",
+                    "shop.with-bean.name a b",
                     "shop.routes.fixed.admin a b",
                     "shop.routes.fixed.all a b",
                     "shop.routes.fixed.api a b",
@@ -120,6 +124,7 @@ final class ImportRestartTest extends ImportFixture {
             shop.plain.limit=${info.limit:}
             shop.plain.optional.limit=${info.limit:}
             shop.routes.settable.local=x
+            shop.routes.sorted.de=${info.region:hallo}
             shop.from-bean.name=x
             shop.from-chain.name=x
             shop.from-environment.name=x
@@ -156,7 +161,8 @@ final class ImportRestartTest extends ImportFixture {
             Shape.live("plain", "shop.plain.", "info.limit", "info.region", "shop.getters.connect"),
             Shape.live("outer", "shop.name"),
             Shape.live("getters", "shop.getters."),
-            Shape.live("routes", "shop.routes."),
+            Shape.live("routes", "shop.routes.", "info.region"),
+            Shape.live(BeanShapes.WithBeanMethod.class.getName(), "shop.with-bean."),
             Shape.live("required", "shop.required."),
             Shape.live("withValue", "shop.with-value."),
             Shape.live("fromBean", "shop.getters."),
