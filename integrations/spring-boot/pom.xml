@@ -19,6 +19,7 @@
     <lint>all,-classfile,-processing</lint>
     <!-- As in applications: the names of locks in the tests refer to parameters. -->
     <maven.compiler.parameters>true</maven.compiler.parameters>
+    <mybatis-starter.version>3.0.5</mybatis-starter.version>
     <!-- Only the compiler needs this part of Spring Boot 4. -->
     <maven.test.dependency.excludes>org.springframework.boot:spring-boot-health</maven.test.dependency.excludes>
   </properties>
@@ -222,7 +223,7 @@
       <!-- A real third-party starter, whose properties a test changes. -->
       <groupId>org.mybatis.spring.boot</groupId>
       <artifactId>mybatis-spring-boot-autoconfigure</artifactId>
-      <version>3.0.5</version>
+      <version>${mybatis-starter.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -354,6 +355,7 @@
       <properties>
         <skipTests>false</skipTests>
         <maven.test.dependency.excludes />
+        <mybatis-starter.version>4.0.1</mybatis-starter.version>
       </properties>
       <dependencies>
         <dependency>

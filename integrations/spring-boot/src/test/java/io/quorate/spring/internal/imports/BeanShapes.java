@@ -468,8 +468,9 @@ class BeanShapes {
         return new ThreadPoolTaskScheduler();
     }
 
+    /** Makes Spring ask the factory for its product at startup. */
     @Bean
-    Report report() {
+    Report report(ExecutorService factory) {
         return new Report();
     }
 
