@@ -4,6 +4,7 @@ import io.quorate.spring.internal.trial.LogLevels;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.logging.LogLevel;
@@ -45,14 +46,13 @@ final class LiveLogLevels {
         if (logging == null || changed.isEmpty()) {
             return;
         }
-        // Only this list has the same name for the root logger in all logging systems.
-        for (LoggerConfiguration logger : configurations(logging)) {
-            String name = logger.getName();
-            if (changed.contains(name) && !before.containsKey(name) && logger.getConfiguredLevel() != null) {
-                replaced.put(name, logger.getConfiguredLevel());
-            }
-        }
         for (String logger : changed) {
+            if (!before.containsKey(logger)) {
+                // The root logger of java.util.logging has the empty name.
+                configuredLevel(logging, logger)
+                        .or(() -> logger.equals(ROOT) ? configuredLevel(logging, "") : Optional.empty())
+                        .ifPresent(level -> replaced.put(logger, level));
+            }
             LogLevel level = levels.containsKey(logger) ? levels.get(logger) : replaced.remove(logger);
             if (logger.equals(ROOT)) {
                 logging.setLogLevel(null, level == null ? LogLevel.INFO : level);
@@ -62,12 +62,13 @@ final class LiveLogLevels {
         }
     }
 
-    private static List<LoggerConfiguration> configurations(LoggingSystem logging) {
+    private static Optional<LogLevel> configuredLevel(LoggingSystem logging, String logger) {
         try {
-            return logging.getLoggerConfigurations();
+            return Optional.ofNullable(logging.getLoggerConfiguration(logger))
+                    .map(LoggerConfiguration::getConfiguredLevel);
         } catch (UnsupportedOperationException e) {
-            // A logging system of the application's own need not list its loggers.
-            return List.of();
+            // A logging system of the application's own need not report its levels.
+            return Optional.empty();
         }
     }
 

@@ -219,11 +219,10 @@ final class ImportBystandersTest extends ImportFixture {
     }
 
     private static @Nullable LogLevel levelOf(LoggingSystem logging, String logger) {
-        return logging.getLoggerConfigurations().stream()
-                .filter(each -> each.getName().equals(logger) && each.getConfiguredLevel() != null)
-                .map(LoggerConfiguration::getConfiguredLevel)
-                .findFirst()
-                .orElse(null);
+        // These tests use java.util.logging, whose root logger has the empty name.
+        LoggerConfiguration found =
+                logging.getLoggerConfiguration(logger.equals(LoggingSystem.ROOT_LOGGER_NAME) ? "" : logger);
+        return found == null ? null : found.getConfiguredLevel();
     }
 
     /** Each run waits for a permit. */
