@@ -72,7 +72,8 @@ public interface Schedule {
      * (the month's last Friday) or {@code FRI#2} (its second Friday).
      *
      * <p>If you restrict both the day of the month and the day of the week, the two formats differ. With five fields, a
-     * day must match either restriction, as in Unix. With six fields, a day must match both, as in Spring.
+     * day must match either restriction, as in Unix. With six fields, a day must match both, as in Spring. Amazon's six
+     * fields, which begin with the minute, are refused.
      *
      * @param zone the time zone of the times in the expression
      * @throws IllegalArgumentException if the expression is malformed or never due. The message names the field

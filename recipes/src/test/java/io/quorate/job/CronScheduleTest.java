@@ -115,6 +115,8 @@ final class CronScheduleTest {
                     0 2 31 2 *       | never due
                     0 2 ,1 * *       | '' is not a day of the month
                     @reboot          | 1 fields, not 5
+                    0 12 * * ? *     | If the expression is Amazon's
+                    0 12 ? * MON *   | If the expression is Amazon's
                     """)
     void malformedExpressionIsRefusedWithTheField(String expression, String reason) {
         assertThatThrownBy(() -> Schedule.cron(expression, BERLIN))

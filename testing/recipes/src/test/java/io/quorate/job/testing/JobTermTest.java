@@ -121,7 +121,8 @@ final class JobTermTest extends JobContract {
         setClocks(minute(1).plusSeconds(2));
         eventually(() -> log.size() == 1, "the job runs");
         passMillis(3_000);
-        clock.set(minute(2));
+        // The run takes longer than its interval, so the next one is skipped.
+        clock.set(minute(2).plusSeconds(3));
         log.last().end.complete(null);
         passMillis(1_000);
         await(job.pauseAsync("a change that ends no run"));
