@@ -12,6 +12,11 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
     }
 
     @Override
+    protected Set<String> serializableClasses() {
+        return Set.of("io.quorate.spring.internal.transactions.RollbackOnInterrupt");
+    }
+
+    @Override
     protected Set<String> allowedPackages() {
         return Set.of(
                 "io.micrometer.core.instrument..",

@@ -61,6 +61,13 @@ public abstract class ArchitectureContract {
         return Set.of();
     }
 
+    /**
+     * Returns the names of the classes that a framework needs to be serializable. They must have no serialized field.
+     */
+    protected Set<String> serializableClasses() {
+        return Set.of();
+    }
+
     /** Returns the names of the classes that may draw from a source of randomness that no seed decides. */
     protected Set<String> randomSources() {
         return Set.of();
@@ -88,6 +95,7 @@ public abstract class ArchitectureContract {
         unknown.addAll(propertyReaders());
         unknown.addAll(threadOwners());
         unknown.addAll(randomSources());
+        unknown.addAll(serializableClasses());
         unknown.removeIf(mainClasses::contain);
         assertThat(unknown)
                 .as("classes with a permission that are not in the module: delete the permission")
@@ -166,7 +174,7 @@ public abstract class ArchitectureContract {
 
     @Test
     void nothingAsksToBeSerialized() {
-        check(ArchitectureRules.nothingDeclaresSerializable());
+        check(ArchitectureRules.nothingDeclaresSerializable(serializableClasses()));
     }
 
     @Test

@@ -351,9 +351,12 @@ public final class ArchitectureRules {
                 .because("bytes from outside must not choose classes: write an explicit codec");
     }
 
-    /** Returns the rule that no class asks to be serialized; exceptions and enums inherit it and are left alone. */
-    public static ArchRule nothingDeclaresSerializable() {
+    /**
+     * Returns the rule that only some classes ask to be serialized. Exceptions and enums inherit it, and do not count.
+     */
+    public static ArchRule nothingDeclaresSerializable(Set<String> allowed) {
         return noClasses()
+                .that(describe("have no permission", type -> !allowed.contains(type.getName())))
                 .should()
                 .dependOnClassesThat(describe(
                         "Serializable",

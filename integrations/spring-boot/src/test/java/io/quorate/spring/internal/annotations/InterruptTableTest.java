@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import javax.sql.DataSource;
 import org.awaitility.core.ConditionTimeoutException;
@@ -46,13 +47,16 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * A task that has to stop receives its interrupt, whatever it calls inside. Each cell is a batch that skips an order
- * after a {@code RuntimeException}. All cells of one end run at the same time, and one run reports all that fail.
+ * after a {@code RuntimeException}, and it counts the orders whose work begins. All cells of one end run at the same
+ * time, and one run reports all that fail.
  */
 @Gate
 final class InterruptTableTest {
 
     @RegisterExtension
     static final QuorateExtension QUORATE = QuorateExtension.inMemory(1).withoutLeakCheck();
+
+    private static final int ORDERS = 10;
 
     /** The rows. Quorate never interrupts a blocking {@link Locked} method, so that is only a column. */
     enum Task {
@@ -230,6 +234,7 @@ final class InterruptTableTest {
         private final CompletableFuture<Lease> lease = new CompletableFuture<>();
         private final CompletableFuture<Thread> thread = new CompletableFuture<>();
         private final CompletableFuture<String> verdict = new CompletableFuture<>();
+        private final AtomicInteger begun = new AtomicInteger();
         private volatile boolean isWaiting;
 
         Cell(BareApplication application, Task task, Call call, Wait wait, End end, ServerSocket server)
@@ -282,18 +287,29 @@ final class InterruptTableTest {
                 work.run();
                 return "returned";
             } catch (InterruptedException | OwnershipLostException e) {
-                return "ok";
+                return begun.get() <= mostOrders() ? "ok" : "began " + begun + " orders";
             } catch (RuntimeException e) {
                 return "threw " + e;
             }
         }
 
+        /** Returns how many orders may begin, the first one included. */
+        private int mostOrders() {
+            if (call == Call.TRANSACTION_TEMPLATE) {
+                // This order catches its InterruptedException, so the batch would not stop without Quorate either.
+                return ORDERS;
+            }
+            // A socket does not notice the interrupt, and unlock() reports its own loss. The next order then gets it.
+            // In an outage, the interrupt comes before the loss, so the lease can end just as Spring commits.
+            return wait == Wait.SOCKET || call == Call.JAVA_LOCK || end == End.OUTAGE ? 2 : 1;
+        }
+
         private void batch(Lease held) throws InterruptedException {
             lease.complete(held);
             thread.complete(Thread.currentThread());
-            for (Work order : List.<Work>of(this::firstOrder, testEnd::await)) {
+            for (int order = 0; order < ORDERS; order++) {
                 try {
-                    inCall("orders/" + task, order);
+                    inCall("orders/" + task, this::processOrder);
                 } catch (RuntimeException e) {
                     // An application would log this, and continue.
                 }
@@ -301,9 +317,10 @@ final class InterruptTableTest {
             testEnd.await();
         }
 
-        private void firstOrder() throws InterruptedException {
+        /** Only the first order may wait on the socket. */
+        private void processOrder() throws InterruptedException {
             isWaiting = true;
-            if (wait == Wait.INTERRUPTIBLE) {
+            if (begun.incrementAndGet() > 1 || wait == Wait.INTERRUPTIBLE) {
                 testEnd.await();
                 return;
             }

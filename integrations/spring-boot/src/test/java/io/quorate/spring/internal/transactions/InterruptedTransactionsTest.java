@@ -41,9 +41,9 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.transaction.annotation.Transactional;
 
 /**
- * The session ends while a task waits inside a transaction on PostgreSQL. Spring tries to commit after the
- * {@code InterruptedException}, and the refusal replaces that exception. From JDK 21, this also runs on virtual
- * threads, where an interrupt before the rollback would close the connection.
+ * The session ends while a task waits inside a transaction on PostgreSQL. Spring must not commit after the
+ * {@code InterruptedException}, and the task must still stop. From JDK 21, this also runs on virtual threads, where an
+ * interrupt before the rollback would close the connection.
  */
 @Full
 @NeedsPostgres
@@ -135,7 +135,7 @@ final class InterruptedTransactionsTest {
 
     @ParameterizedTest(name = "{0} > {1}, virtual thread: {2}")
     @MethodSource("cells")
-    void refusedCommitRollsBackAndKeepsTheInterrupt(Task task, Call call, boolean isVirtual) throws Exception {
+    void transactionRollsBackAndKeepsTheInterrupt(Task task, Call call, boolean isVirtual) throws Exception {
         start(task, isVirtual, lease -> {
             Throwable failure = catchThrowable(() -> write(call, lease));
             outcome.complete(new Outcome(failure, Thread.interrupted()));
@@ -144,7 +144,10 @@ final class InterruptedTransactionsTest {
 
         endSessionAndAwaitOutcome();
 
-        assertThat(outcome.join().failure()).isInstanceOf(OwnershipLostException.class);
+        // The starter knows only the leases of annotated methods. An explicit fence refuses the commit instead.
+        boolean hasOnlyAFence = task == Task.LOCK_RUN && call == Call.FENCED_TRANSACTIONAL;
+        assertThat(outcome.join().failure())
+                .isInstanceOf(hasOnlyAFence ? OwnershipLostException.class : InterruptedException.class);
         assertThat(outcome.join().isInterrupted()).as("the task is interrupted").isTrue();
         assertThat(SERVER.query("select count(*) from orders")).isEqualTo("0");
         await("the connection is open, and has no transaction")
