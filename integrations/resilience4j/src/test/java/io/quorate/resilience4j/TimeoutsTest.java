@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Times out calls to a service that never answers, and counts those that reach it. The control is an unshared
- * Resilience4j breaker. The timeouts run in real time, and last at most a millisecond.
+ * Resilience4j breaker. The timeouts run in real time, and last at most 10 milliseconds.
  *
  * <p>One difference is intended: Quorate's breaker also counts a timeout on the future that it has returned.
  */
@@ -42,6 +42,10 @@ final class TimeoutsTest {
     private static final int CALLS = 40;
     private static final int UNTIL_OPEN = 20;
     private static final Duration WAIT = Duration.ofHours(1);
+
+    /** Quorate's breaker does not count an earlier cancellation of the future that it has returned. */
+    private static final Duration SHORTEST_CANCELLING_TIMEOUT = Duration.ofMillis(10);
+
     private static final TimeLimiter LIMITER = TimeLimiter.of(Duration.ofMillis(1));
 
     @AutoClose
@@ -76,10 +80,10 @@ final class TimeoutsTest {
     static Stream<Way> ways() {
         return Stream.of(
                         Stream.of(inside("socket timeout", TimeoutsTest::acceptBriefly)),
-                        blocking("get and cancel", TimeoutsTest::getAndCancel),
+                        blocking("get and cancel", future -> getAndCancel(future, Duration.ofNanos(1))),
                         blocking("TimeLimiter", future -> LIMITER.executeFutureSupplier(() -> future)),
                         async("orTimeout", future -> future.orTimeout(1, NANOSECONDS)),
-                        async("get and cancel", TimeoutsTest::getAndCancel),
+                        async("get and cancel", future -> getAndCancel(future, SHORTEST_CANCELLING_TIMEOUT)),
                         async("TimeLimiter", TimeoutsTest::limitStage),
                         Stream.of(asyncOutside("completeOnTimeout", it -> it.completeOnTimeout("", 1, NANOSECONDS))))
                 .flatMap(Function.identity());
@@ -198,9 +202,9 @@ final class TimeoutsTest {
 
     // ---------------------------------------------------------------- timeouts, and calls that hang
 
-    private static void getAndCancel(Future<?> future) throws Exception {
+    private static void getAndCancel(Future<?> future, Duration timeout) throws Exception {
         try {
-            future.get(1, NANOSECONDS);
+            future.get(timeout.toNanos(), NANOSECONDS);
         } finally {
             future.cancel(true);
         }

@@ -112,9 +112,6 @@ final class CallWindow {
         long slowCalls = slow.bad();
         long calls = Math.max(failures.calls(), slow.calls());
         lacksCalls = failed + slowCalls > 0 && calls < options.minimumNumberOfCalls();
-        // If the options tolerate more slow calls than failures, they also tolerate a longer series of them.
-        double slowWeight = Math.min(1, options.failureRateThreshold() / options.slowCallRateThreshold());
-        long streak = Math.max(failures.streak(), (long) (slow.streak() * slowWeight));
-        return new RecentCalls(new CallCounts(calls, failed, slowCalls), streak);
+        return new RecentCalls(new CallCounts(calls, failed, slowCalls), failures.streak(), slow.streak());
     }
 }

@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the ordinary breaker of one instance with a fake clock. */
 final class CircuitTest {
@@ -112,7 +115,7 @@ final class CircuitTest {
 
     @Test
     void halfOpenCircuitClosesIfNewOptionsNeedFewerCalls() {
-        Circuit circuit = circuit(SENSITIVE);
+        Circuit circuit = circuit(CircuitBreakerOptions.builder().build());
         circuit.transitionTo(State.HALF_OPEN);
         call(circuit, Outcome.SUCCESS);
         Circuit.Call second = requireNonNull(circuit.tryAcquire());
@@ -133,6 +136,93 @@ final class CircuitTest {
         assertThat(circuit.counts()).isEqualTo(new CallCounts(1, 0, 0));
         circuit.reconfigure(SENSITIVE.toBuilder().slidingWindowSize(7).build());
         assertThat(circuit.counts()).isEqualTo(CallCounts.NONE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"20, 0, 5", "20, 3, 3", "20, 1, 1", "4, 0, 2", "1, 0, 1"})
+    void thresholdsOfTheUserEndATrialAsEarly(int minimum, int inARow, int failuresUntilOpen) {
+        Circuit circuit = circuit(CircuitBreakerOptions.builder()
+                .minimumNumberOfCalls(minimum)
+                .consecutiveFailureThreshold(inARow)
+                .build());
+        circuit.transitionTo(State.HALF_OPEN);
+
+        for (int failures = 0; failures < failuresUntilOpen; failures++) {
+            assertThat(circuit.state()).isEqualTo(State.HALF_OPEN);
+            call(circuit, Outcome.FAILURE);
+        }
+
+        assertThat(circuit.state()).isEqualTo(State.OPEN);
+    }
+
+    @Test
+    void hangingCallsTakeThePlacesOfTheNextTrialUntilTheyEnd() {
+        Circuit circuit = circuit(CircuitBreakerOptions.builder().build());
+        circuit.transitionTo(State.HALF_OPEN);
+        List<Circuit.Call> hanging = acquireAll(circuit);
+        pass(3);
+        circuit.advance();
+        pass(5);
+
+        assertThat(hanging).hasSize(10);
+        assertThat(acquireAll(circuit)).hasSize(1);
+        hanging.forEach(call -> circuit.end(call, Outcome.FAILURE));
+        assertThat(acquireAll(circuit)).hasSize(9);
+    }
+
+    @Test
+    void callsThatNeverEndGrowByOneWithEachTrial() {
+        Circuit circuit = circuit(CircuitBreakerOptions.builder().build());
+        circuit.transitionTo(State.HALF_OPEN);
+        int hanging = 0;
+
+        for (int trial = 0; trial < 4; trial++) {
+            hanging += acquireAll(circuit).size();
+            pass(3);
+            circuit.advance();
+            assertThat(circuit.state()).isEqualTo(State.OPEN);
+            pass(5);
+        }
+
+        assertThat(hanging).isEqualTo(13);
+    }
+
+    @Test
+    void lateSuccessesCloseItOnlyIfTheirTrialWouldHavePassed() {
+        Circuit circuit = circuit(CircuitBreakerOptions.builder().build());
+        circuit.transitionTo(State.HALF_OPEN);
+        List<Circuit.Call> late = acquireAll(circuit);
+        pass(4);
+
+        late.subList(0, 5).forEach(call -> circuit.end(call, Outcome.SUCCESS));
+        assertThat(circuit.state()).isEqualTo(State.OPEN);
+        circuit.end(late.get(5), Outcome.SUCCESS);
+        assertThat(circuit.state()).isEqualTo(State.CLOSED);
+    }
+
+    @Test
+    void runningCallsAreNotSlowOnceTheThresholdIsSwitchedOff() {
+        CircuitBreakerOptions untimed = CircuitBreakerOptions.builder().build();
+        Circuit circuit = circuit(untimed.toBuilder()
+                .slowCallDurationThreshold(Duration.ofSeconds(10))
+                .build());
+        Stream.generate(circuit::tryAcquire)
+                .limit(30)
+                .forEach(call -> assertThat(call).isNotNull());
+
+        circuit.reconfigure(untimed);
+        pass(2);
+        circuit.advance();
+
+        assertThat(circuit.state()).isEqualTo(State.CLOSED);
+    }
+
+    private static List<Circuit.Call> acquireAll(Circuit circuit) {
+        List<Circuit.Call> calls = new ArrayList<>();
+        for (Circuit.Call call = circuit.tryAcquire(); call != null; call = circuit.tryAcquire()) {
+            calls.add(call);
+        }
+        return calls;
     }
 
     private Circuit circuit(CircuitBreakerOptions options) {

@@ -6,6 +6,8 @@ import io.quorate.breaker.CircuitBreakerOptions;
 import io.quorate.breaker.internal.circuit.Circuit.Outcome;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The rules of a {@link Circuit} in whole seconds. It keeps each call, and counts them again for each decision. */
@@ -15,7 +17,13 @@ final class NaiveCircuit {
     static final class Call {
         private final long start;
         private boolean isCountedAsHanging;
-        private boolean isOverdueTrial;
+
+        /** The calls of its trial, if that trial has ended while they were overdue. */
+        private List<Call> overdueTrial = List.of();
+
+        private boolean isRunning = true;
+        private Outcome outcome = Outcome.FAILURE;
+        private boolean wasSlow;
 
         private Call(long start) {
             this.start = start;
@@ -31,12 +39,18 @@ final class NaiveCircuit {
     private final List<Mark> outcomes = new ArrayList<>();
     private final List<Mark> speeds = new ArrayList<>();
 
+    /** The calls of the present trial, and those of all trials since the outage began. */
+    private final List<Call> trial = new ArrayList<>();
+
+    private final List<Call> allTrials = new ArrayList<>();
+
     private State state = State.CLOSED;
     private long now;
     private long since;
     private long outageStart;
     private long lastStart;
     private int failedTrials;
+    private boolean hasRejected;
 
     NaiveCircuit(CircuitBreakerOptions options) {
         this.options = options;
@@ -62,25 +76,43 @@ final class NaiveCircuit {
         if (state == State.OPEN && (now - since) * 1_000_000_000 >= options.waitNanos(failedTrials)) {
             enter(State.HALF_OPEN);
         }
-        int trialCalls = outcomes.isEmpty() ? 1 : options.permittedNumberOfCallsInHalfOpenState();
-        if (state == State.OPEN || (state == State.HALF_OPEN && outcomes.size() + running.size() >= trialCalls)) {
+        if (state == State.OPEN || (state == State.HALF_OPEN && isTrialFull())) {
+            hasRejected = true;
             return null;
         }
         lastStart = now;
         Call call = new Call(now);
         running.add(call);
+        if (state == State.HALF_OPEN) {
+            trial.add(call);
+            allTrials.add(call);
+        }
         return call;
+    }
+
+    private boolean isTrialFull() {
+        int permitted = options.permittedNumberOfCallsInHalfOpenState();
+        return outcomes.size() + running.size() >= permitted
+                || (!running.isEmpty() && runningTrialCalls() >= permitted);
+    }
+
+    private long runningTrialCalls() {
+        return allTrials.stream().filter(call -> call.isRunning).count();
     }
 
     void end(Call call, Outcome outcome) {
         boolean isSlow = isSlow(now - call.start);
+        List<Call> overdueTrial = running.contains(call) && isTrialOverdue() ? List.copyOf(trial) : call.overdueTrial;
+        call.isRunning = false;
+        call.outcome = outcome;
+        call.wasSlow = isSlow;
         if (running.remove(call) && outcome != Outcome.IGNORED) {
             outcomes.add(new Mark(now, outcome == Outcome.FAILURE));
             if (!call.isCountedAsHanging) {
                 speeds.add(new Mark(now, isSlow));
             }
         }
-        boolean isLateSuccess = call.isOverdueTrial && outcome == Outcome.SUCCESS && !isSlow;
+        boolean isLateSuccess = outcome == Outcome.SUCCESS && !isSlow && passes(overdueTrial);
         if (isLateSuccess && state != State.CLOSED && call.start >= outageStart) {
             enter(State.CLOSED);
         }
@@ -94,11 +126,11 @@ final class NaiveCircuit {
 
     private void decide() {
         if (state == State.CLOSED) {
-            int inARow = options.consecutiveFailureThreshold();
-            boolean hasStreak = inARow > 0 && Math.max(streak(window(outcomes)), streak(window(speeds))) >= inARow;
+            boolean hasStreak = reachesTheStreak(streak(window(outcomes)), streak(window(speeds)));
             if (hasStreak || (counts().calls() >= options.minimumNumberOfCalls() && reachesARate(counts()))) {
                 outageStart = now;
                 failedTrials = 0;
+                allTrials.clear();
                 enter(State.OPEN);
             }
         } else if (state == State.HALF_OPEN) {
@@ -106,24 +138,44 @@ final class NaiveCircuit {
         }
     }
 
+    private boolean reachesTheStreak(int failures, int slow) {
+        int inARow = options.consecutiveFailureThreshold();
+        return inARow > 0 && Math.max(failures, slow) >= inARow;
+    }
+
+    private boolean isTrialOverdue() {
+        return state == State.HALF_OPEN
+                && !running.isEmpty()
+                && now - lastStart >= options.trialTimeout().toSeconds();
+    }
+
+    /** A call that still runs has the outcome of a failure. */
+    private boolean passes(List<Call> calls) {
+        List<Call> counted =
+                calls.stream().filter(call -> call.outcome != Outcome.IGNORED).toList();
+        long failures =
+                counted.stream().filter(call -> call.outcome == Outcome.FAILURE).count();
+        long slow = counted.stream().filter(call -> call.wasSlow).count();
+        return !counted.isEmpty() && !reachesARate(new CallCounts(counted.size(), failures, slow));
+    }
+
     private void decideTrial() {
-        int overdue = now - lastStart >= options.trialTimeout().toSeconds() ? running.size() : 0;
-        int calls = outcomes.size() + overdue;
-        boolean beganWell = !outcomes.isEmpty()
-                && !outcomes.get(0).isBad()
-                && !speeds.get(0).isBad();
-        boolean isOver = beganWell
-                ? overdue > 0
-                        || calls >= options.permittedNumberOfCallsInHalfOpenState()
-                        || (running.isEmpty() && now > outcomes.get(0).second())
-                : calls > 0;
-        if (isOver) {
-            running.forEach(call -> call.isOverdueTrial = true);
+        int needed = Math.min(options.permittedNumberOfCallsInHalfOpenState(), options.minimumNumberOfCalls());
+        int overdue = isTrialOverdue() ? running.size() : 0;
+        int lost = overdue > 0 && isTrialFull() ? Math.max(overdue, needed - outcomes.size()) : overdue;
+        CallCounts calls = new CallCounts(outcomes.size() + lost, bad(outcomes) + lost, bad(speeds));
+        OptionalLong firstSuccess = IntStream.range(0, outcomes.size())
+                .filter(i -> !outcomes.get(i).isBad() && !speeds.get(i).isBad())
+                .mapToLong(i -> outcomes.get(i).second())
+                .findFirst();
+        boolean hasFailed = reachesTheStreak(streak(outcomes) + overdue, streak(speeds))
+                || reachesARate(new CallCounts(Math.max(needed, calls.calls()), calls.failures(), calls.slow()));
+        boolean endsEarly = firstSuccess.isPresent()
+                && (overdue > 0 || (runningTrialCalls() == 0 && now > firstSuccess.getAsLong()));
+        if (hasFailed || ((calls.calls() >= needed || endsEarly) && (hasRejected || !reachesARate(calls)))) {
+            running.forEach(call -> call.overdueTrial = overdue > 0 ? List.copyOf(trial) : List.of());
             failedTrials++;
-            enter(
-                    reachesARate(new CallCounts(calls, bad(outcomes) + overdue, bad(speeds)))
-                            ? State.OPEN
-                            : State.CLOSED);
+            enter(hasFailed || reachesARate(calls) ? State.OPEN : State.CLOSED);
         }
     }
 
@@ -131,6 +183,8 @@ final class NaiveCircuit {
         state = next;
         since = now;
         running.clear();
+        trial.clear();
+        hasRejected = false;
         outcomes.clear();
         speeds.clear();
     }

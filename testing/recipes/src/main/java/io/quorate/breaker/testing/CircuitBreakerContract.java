@@ -77,7 +77,10 @@ public abstract class CircuitBreakerContract extends OneBreakerWorld {
     void probeThatDoesNotComeBackCountsAsFailed() {
         CircuitBreaker breaker = breaker(
                 open("a"),
-                QUICK.toBuilder().trialTimeout(Duration.ofMillis(300)).build());
+                QUICK.toBuilder()
+                        .trialTimeout(Duration.ofMillis(300))
+                        .permittedNumberOfCallsInHalfOpenState(1)
+                        .build());
         trip(breaker);
         trialOf(breaker);
         CircuitBreakerOptions quick = breaker.options();
@@ -271,8 +274,12 @@ public abstract class CircuitBreakerContract extends OneBreakerWorld {
     private void shareAnOutage(CircuitBreaker a, CircuitBreaker b) {
         trip(a);
         trip(b);
-        trialOf(a).onError(new IOException("still down"));
-        trialOf(b).onError(new IOException("still down"));
+        for (CircuitBreaker breaker : List.of(a, b)) {
+            // Five failures decide a trial of ten calls.
+            for (int call = 0; call < 5; call++) {
+                trialOf(breaker).onError(new IOException("still down"));
+            }
+        }
         awaitReports("a", "b");
     }
 

@@ -31,9 +31,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A breaker cannot tell a planned cancellation from a timeout, so both count unless the options ignore them. */
+/**
+ * A breaker cannot tell a planned cancellation from a timeout, so both count unless the options ignore them. Only a
+ * result that its caller cancels at once does not count.
+ */
 final class CancelledCallsTest extends BreakerModel {
 
     private static final CallCounts ONE_FAILURE = new CallCounts(1, 1, 0);
@@ -47,15 +51,11 @@ final class CancelledCallsTest extends BreakerModel {
                         new CompletionException(new CancellationException()),
                         new IllegalStateException(new IOException(new InterruptedException())))
                 .flatMap(CancelledCallsTest::waysToFail);
-        return Stream.concat(
-                thrown,
-                Stream.of(
-                        way("cancelled result", breaker -> endResult(breaker, result -> result.cancel(false))),
-                        way("interrupted socket", breaker -> {
-                            Thread.currentThread().interrupt();
-                            breaker.acquirePermission().onError(new SocketException("Closed by interrupt"));
-                            assertThat(Thread.interrupted()).isTrue();
-                        })));
+        return Stream.concat(thrown, Stream.of(way("interrupted socket", breaker -> {
+            Thread.currentThread().interrupt();
+            breaker.acquirePermission().onError(new SocketException("Closed by interrupt"));
+            assertThat(Thread.interrupted()).isTrue();
+        })));
     }
 
     static Stream<Named<Consumer<CircuitBreaker>>> timeouts() {
@@ -104,15 +104,31 @@ final class CancelledCallsTest extends BreakerModel {
         assertThat(breaker.view().window()).isEqualTo(ONE_FAILURE);
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, 0", "0.009, 0", "0.010, 1"})
+    void cancelledResultCountsUnlessItComesAtOnce(double seconds, int failures) {
+        CircuitBreaker breaker = breaker();
+
+        endResult(breaker, result -> cancelAfter(seconds, result));
+
+        assertThat(breaker.view().window()).isEqualTo(new CallCounts(failures, failures, 0));
+    }
+
+    private void cancelAfter(double seconds, CompletableFuture<?> result) {
+        pass(seconds);
+        result.cancel(false);
+    }
+
     @Test
     void ignoredCancellationLeavesTheTrialToTheNextCall() {
         CircuitBreaker breaker = breaker();
         breaker.reconfigure(CircuitBreakerOptions.builder()
+                .permittedNumberOfCallsInHalfOpenState(1)
                 .ignoreException(CancellationException.class::isInstance)
                 .build());
         breaker.transitionTo(State.HALF_OPEN);
 
-        endResult(breaker, result -> result.cancel(false));
+        endResult(breaker, result -> cancelAfter(1, result));
 
         assertThat(breaker.state()).isEqualTo(State.HALF_OPEN);
         assertThat(breaker.tryAcquirePermission()).isPresent();
@@ -145,7 +161,7 @@ final class CancelledCallsTest extends BreakerModel {
                 assertThat(lines.lines().takeWhile(line -> !line.isEmpty()).toList())
                         .contains("GET / HTTP/1.1");
 
-                result.cancel(false);
+                cancelAfter(1, result);
 
                 assertThat(lines.read()).as("the end of the stream").isEqualTo(-1);
             }
