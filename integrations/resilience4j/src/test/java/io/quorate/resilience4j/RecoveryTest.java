@@ -15,6 +15,7 @@ import io.quorate.resilience4j.SimulatedOutage.Result;
 import io.quorate.support.Gate;
 import io.quorate.support.Seeds;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
@@ -116,6 +117,19 @@ final class RecoveryTest {
                 new Plan(1, caller, Duration.ofMillis(100), new Fault(100, 600_000, 0), 20));
 
         assertThat(result.reached()).isLessThan(400);
+        assertThat(result.recovery()).isLessThan(WAIT_AND_TRIAL);
+    }
+
+    /** Each rejection cancels the call in the trial's last place. Resilience4j then starts a call for each request. */
+    @Test
+    void parallelCallsDoNotReuseTheLastPlaceOfATrial() {
+        Caller caller = new Zip(Collections.nCopies(3, new TimeoutInside(Duration.ofSeconds(2))));
+
+        Result result =
+                SimulatedOutage.withQuorate(new Plan(1, caller, Duration.ofMillis(20), new Fault(100, 600_000, 0), 20));
+
+        // About 330 calls begin before the breaker opens, and each of at most 60 trials has ten.
+        assertThat(result.reached()).isLessThan(1_000);
         assertThat(result.recovery()).isLessThan(WAIT_AND_TRIAL);
     }
 

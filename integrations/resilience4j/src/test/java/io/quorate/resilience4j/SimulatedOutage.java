@@ -30,7 +30,6 @@ final class SimulatedOutage {
 
     private static final Duration BEFORE = Duration.ofSeconds(10);
     private static final Duration HEALTHY_ANSWER = Duration.ofMillis(15);
-    private static final IOException FAILURE = new IOException("the service fails");
 
     /** The behaviour of the service during the outage. */
     record Fault(int failingPercent, Duration failsAfter, Duration succeedsAfter) {
@@ -62,6 +61,7 @@ final class SimulatedOutage {
         CompletableFuture<Boolean> call(Supplier<CompletableFuture<Boolean>> call);
     }
 
+    private final IOException refusal = new IOException("the service fails");
     private final Plan plan;
     private final SplittableRandom random;
     private final ModelFixture world;
@@ -203,7 +203,7 @@ final class SimulatedOutage {
 
     private CompletableFuture<Boolean> answer(Duration delay, boolean fails) {
         CompletableFuture<Boolean> answer = new CompletableFuture<>();
-        after(delay, fails ? () -> answer.completeExceptionally(FAILURE) : () -> answer.complete(true));
+        after(delay, fails ? () -> answer.completeExceptionally(refusal) : () -> answer.complete(true));
         return answer;
     }
 

@@ -69,7 +69,8 @@ final class CircuitTest {
                 // Most answers are for the latest call, so that others hang and outlast their state.
                 Pair pair = running.remove(action == 6 ? random.nextInt(running.size()) : running.size() - 1);
                 Outcome answer = random.nextInt(100) < failurePercent ? Outcome.FAILURE : Outcome.SUCCESS;
-                Outcome outcome = random.nextInt(10) == 0 ? Outcome.IGNORED : answer;
+                Outcome uncounted = random.nextBoolean() ? Outcome.IGNORED : Outcome.WITHDRAWN;
+                Outcome outcome = random.nextInt(6) == 0 ? uncounted : answer;
                 real.end(pair.real(), outcome);
                 naive.end(pair.naive(), outcome);
             }

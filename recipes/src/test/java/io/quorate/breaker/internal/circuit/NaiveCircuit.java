@@ -51,6 +51,7 @@ final class NaiveCircuit {
     private long lastStart;
     private int failedTrials;
     private boolean hasRejected;
+    private int wasted;
 
     NaiveCircuit(CircuitBreakerOptions options) {
         this.options = options;
@@ -92,7 +93,7 @@ final class NaiveCircuit {
 
     private boolean isTrialFull() {
         int permitted = options.permittedNumberOfCallsInHalfOpenState();
-        return outcomes.size() + running.size() >= permitted
+        return outcomes.size() + wasted + running.size() >= permitted
                 || (!running.isEmpty() && runningTrialCalls() >= permitted);
     }
 
@@ -106,7 +107,10 @@ final class NaiveCircuit {
         call.isRunning = false;
         call.outcome = outcome;
         call.wasSlow = isSlow;
-        if (running.remove(call) && outcome != Outcome.IGNORED) {
+        if (state == State.HALF_OPEN && running.contains(call) && outcome == Outcome.WITHDRAWN && hasRejected) {
+            wasted++;
+        }
+        if (running.remove(call) && outcome.counts()) {
             outcomes.add(new Mark(now, outcome == Outcome.FAILURE));
             if (!call.isCountedAsHanging) {
                 speeds.add(new Mark(now, isSlow));
@@ -152,7 +156,7 @@ final class NaiveCircuit {
     /** A call that still runs has the outcome of a failure. */
     private boolean passes(List<Call> calls) {
         List<Call> counted =
-                calls.stream().filter(call -> call.outcome != Outcome.IGNORED).toList();
+                calls.stream().filter(call -> call.outcome.counts()).toList();
         long failures =
                 counted.stream().filter(call -> call.outcome == Outcome.FAILURE).count();
         long slow = counted.stream().filter(call -> call.wasSlow).count();
@@ -170,12 +174,14 @@ final class NaiveCircuit {
                 .findFirst();
         boolean hasFailed = reachesTheStreak(streak(outcomes) + overdue, streak(speeds))
                 || reachesARate(new CallCounts(Math.max(needed, calls.calls()), calls.failures(), calls.slow()));
+        boolean isExhausted = running.isEmpty() && isTrialFull();
         boolean endsEarly = firstSuccess.isPresent()
-                && (overdue > 0 || (runningTrialCalls() == 0 && now > firstSuccess.getAsLong()));
-        if (hasFailed || ((calls.calls() >= needed || endsEarly) && (hasRejected || !reachesARate(calls)))) {
+                && (overdue > 0 || isExhausted || (runningTrialCalls() == 0 && now > firstSuccess.getAsLong()));
+        boolean hasPassed = !hasFailed && (calls.calls() >= needed || endsEarly) && !reachesARate(calls);
+        if (hasPassed || hasFailed || isExhausted) {
             running.forEach(call -> call.overdueTrial = overdue > 0 ? List.copyOf(trial) : List.of());
             failedTrials++;
-            enter(hasFailed || reachesARate(calls) ? State.OPEN : State.CLOSED);
+            enter(hasPassed ? State.CLOSED : State.OPEN);
         }
     }
 
@@ -185,6 +191,7 @@ final class NaiveCircuit {
         running.clear();
         trial.clear();
         hasRejected = false;
+        wasted = 0;
         outcomes.clear();
         speeds.clear();
     }

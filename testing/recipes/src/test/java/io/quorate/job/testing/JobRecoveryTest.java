@@ -93,6 +93,24 @@ final class JobRecoveryTest extends JobContract {
         assertThat(attempts).extracting(Attempt::dueMinute).containsExactly(5L, 5L);
     }
 
+    @Test
+    void backlogOfAllMissedRunsKeepsItsRetries() {
+        UnaryOperator<ScheduledJob.Builder> options =
+                job -> job.missedRuns(MissedRuns.ALL).retries(3, Duration.ofMinutes(2));
+        ScheduledJob first = startJob(EACH_5_MINUTES, BRIEF, never -> false, options);
+        advanceTo(6);
+        first.closeAsync();
+        advanceTo(29);
+
+        startJob(EACH_5_MINUTES, BRIEF, minute -> minute < 30, options);
+        advanceTo(34);
+
+        assertThat(attempts)
+                .filteredOn(each -> !each.fails())
+                .extracting(Attempt::dueMinute)
+                .contains(10L, 15L, 20L, 25L);
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void pausedJobRetriesBeyondTheNextDueTime(boolean isRequested) {

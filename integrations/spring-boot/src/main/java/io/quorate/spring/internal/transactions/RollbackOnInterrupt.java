@@ -8,7 +8,11 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.PointcutAdvisor;
 import org.springframework.aop.framework.Advised;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.transaction.interceptor.TransactionAttribute;
+import org.springframework.transaction.interceptor.TransactionAttributeSource;
+import org.springframework.transaction.interceptor.TransactionInterceptor;
 
 /**
  * Lets an {@link InterruptedException} leave a {@code @Transactional} method whose lease has ended. Spring would try to
@@ -24,7 +28,10 @@ final class RollbackOnInterrupt implements MethodInterceptor, Serializable {
 
     private final transient @Nullable Transactions transactions;
 
-    private RollbackOnInterrupt(Transactions transactions) {
+    private final transient @Nullable TransactionAttributeSource attributes;
+
+    private RollbackOnInterrupt(Transactions transactions, @Nullable TransactionAttributeSource attributes) {
+        this.attributes = attributes;
         this.transactions = transactions;
     }
 
@@ -35,10 +42,13 @@ final class RollbackOnInterrupt implements MethodInterceptor, Serializable {
             return;
         }
         for (Advisor each : advisors) {
-            if (each instanceof PointcutAdvisor transactional && Transactions.isBegunBy(each)) {
+            if (each instanceof PointcutAdvisor transactional
+                    && each.getAdvice() instanceof TransactionInterceptor begins) {
                 proxy.addAdvisor(
                         proxy.indexOf(each) + 1,
-                        new DefaultPointcutAdvisor(transactional.getPointcut(), new RollbackOnInterrupt(transactions)));
+                        new DefaultPointcutAdvisor(
+                                transactional.getPointcut(),
+                                new RollbackOnInterrupt(transactions, begins.getTransactionAttributeSource())));
             }
         }
     }
@@ -48,10 +58,20 @@ final class RollbackOnInterrupt implements MethodInterceptor, Serializable {
         try {
             return call.proceed();
         } catch (InterruptedException e) {
-            if (transactions != null) {
+            if (transactions != null && commitsAfter(call, e)) {
                 transactions.rollBackIfALeaseHasEnded();
             }
             throw e;
         }
+    }
+
+    /** If Spring rolls back by itself, as with {@code rollbackFor = Exception.class}, no commit is refused. */
+    private boolean commitsAfter(MethodInvocation call, InterruptedException interrupt) {
+        Object target = call.getThis();
+        TransactionAttribute attribute = attributes == null
+                ? null
+                : attributes.getTransactionAttribute(
+                        call.getMethod(), target == null ? null : AopUtils.getTargetClass(target));
+        return attribute != null && !attribute.rollbackOn(interrupt);
     }
 }

@@ -53,6 +53,13 @@ final class RollbackOnInterruptTest {
         }
     }
 
+    static class Strict {
+        @Transactional(rollbackFor = Exception.class)
+        public void change(Work work) throws InterruptedException {
+            work.run();
+        }
+    }
+
     static class Leader {
         @LeaderOnly("orders")
         public void lead(Runnable work) {
@@ -73,7 +80,7 @@ final class RollbackOnInterruptTest {
 
     @AutoClose
     private final ConfigurableApplicationContext shop = new SpringApplicationBuilder(
-                    Shop.class, Cart.class, Leader.class)
+                    Shop.class, Cart.class, Strict.class, Leader.class)
             .web(WebApplicationType.NONE)
             .properties("spring.main.banner-mode=off", "quorate.uri=embedded:")
             .run();
@@ -97,8 +104,34 @@ final class RollbackOnInterruptTest {
                 }
             }
         };
+
+        leadUntilTheSessionEnds(loop, isWaiting);
+
+        assertThat(tries).hasValue(1);
+    }
+
+    @Test
+    void rollbackOfSpringItselfLeavesTheFlagClear() throws InterruptedException {
+        CountDownLatch isWaiting = new CountDownLatch(1);
+        Work work = () -> {
+            isWaiting.countDown();
+            new CountDownLatch(1).await();
+        };
+
+        leadUntilTheSessionEnds(
+                () -> {
+                    assertThatThrownBy(() -> shop.getBean(Strict.class).change(work))
+                            .isInstanceOf(InterruptedException.class);
+                    assertThat(Thread.interrupted())
+                            .as("the cleanup is interrupted")
+                            .isFalse();
+                },
+                isWaiting);
+    }
+
+    private void leadUntilTheSessionEnds(Runnable work, CountDownLatch isWaiting) throws InterruptedException {
         CompletableFuture<?> ended = CompletableFuture.runAsync(
-                () -> shop.getBean(Leader.class).lead(loop), task -> new Thread(task).start());
+                () -> shop.getBean(Leader.class).lead(work), task -> new Thread(task).start());
         isWaiting.await();
 
         Quorate quorate = shop.getBean(Quorate.class);
@@ -107,7 +140,6 @@ final class RollbackOnInterruptTest {
                         Objects.requireNonNull(quorate.context().openSession()).id());
 
         assertThat(ended).succeedsWithin(LIMIT);
-        assertThat(tries).hasValue(1);
     }
 
     @Test
