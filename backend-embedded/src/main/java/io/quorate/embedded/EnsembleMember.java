@@ -7,6 +7,7 @@ import io.quorate.embedded.internal.member.EnsembleDirectory;
 import io.quorate.embedded.internal.member.Member;
 import io.quorate.embedded.internal.session.Environment;
 import io.quorate.embedded.internal.transport.AddressBook;
+import io.quorate.embedded.internal.transport.ClusterIdentity;
 import io.quorate.embedded.internal.transport.PeerAddress;
 import io.quorate.embedded.internal.transport.tcp.TcpNetwork;
 import io.quorate.embedded.internal.transport.tcp.TcpSettings;
@@ -305,7 +306,7 @@ public final class EnsembleMember implements AutoCloseable {
     private void askOthers(boolean mayBegin) {
         try {
             network.probeAll(mayBegin, bootstrapStatus -> {
-                monitor.beginAs(bootstrapStatus);
+                monitor.beginAs(bootstrapStatus, random);
                 host.startMembers(incarnation);
             });
         } catch (IllegalStateException e) {
@@ -336,9 +337,12 @@ public final class EnsembleMember implements AutoCloseable {
             directory.open();
             directory.checkBelongsTo(clusterId(config.cluster()), config.cluster());
             directory.checkHoldsOnly(config.id());
-            addresses.generation().set(directory.generation());
+            boolean isEmpty = directory.isUnused(config.id());
+            // While it waited for data, a member may have taken the identity of a cluster that is lost by now.
+            long identity = isEmpty && config.bootstrap() ? ClusterIdentity.NONE : directory.identity(config.id());
+            addresses.identity().set(identity, directory.generation());
             directory.notePeers(config.cluster(), config.members().values());
-            return directory.isUnused(config.id());
+            return isEmpty;
         } catch (IOException | RuntimeException e) {
             throw DataDirectoryException.translate(e);
         }

@@ -6,6 +6,7 @@ import io.quorate.embedded.internal.member.Lifecycle;
 import io.quorate.embedded.internal.member.Member;
 import io.quorate.embedded.internal.transport.AddressBook;
 import io.quorate.embedded.internal.transport.BootstrapStatus;
+import io.quorate.embedded.internal.transport.ClusterIdentity;
 import io.quorate.embedded.internal.transport.tcp.TcpNetwork;
 import io.quorate.embedded.internal.zab.MemberList;
 import io.quorate.embedded.internal.zab.ZabConfig;
@@ -17,11 +18,14 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -102,6 +106,9 @@ final class MemberMonitor extends MemberHostListener {
 
     /** The answer to other members, which ask for it before they begin. */
     volatile BootstrapStatus bootstrapStatus = BootstrapStatus.UNKNOWN;
+
+    /** Why the member could not store the identity of its cluster. */
+    private volatile @Nullable String identityFailure;
 
     private volatile Known known;
 
@@ -215,7 +222,9 @@ final class MemberMonitor extends MemberHostListener {
                                     .map(pattern -> "run at least " + pattern.voters()
                                             + " replicas, with podManagementPolicy Parallel"
                                             + " and publishNotReadyAddresses")
-                                    .orElse("start those that do not run, and set bootstrap=true for all"));
+                                    .orElse(
+                                            "start those that do not run, and set bootstrap=true for all."
+                                                    + " Member 1 begins first, and its log names each member that it cannot reach"));
         }
         known = alone(status);
         started.complete(null);
@@ -225,8 +234,9 @@ final class MemberMonitor extends MemberHostListener {
      * Decides how the member begins with an empty directory. Called before the member starts.
      *
      * @param others what the others have
+     * @param random chooses the identity of a new cluster, unless another founder has one
      */
-    void beginAs(BootstrapStatus others) {
+    void beginAs(BootstrapStatus others, RandomGenerator random) {
         if (others == BootstrapStatus.ESTABLISHED && config.pattern().isPresent()) {
             log.info("member {} has an empty directory, and gets everything from the others", config.id());
         } else if (others == BootstrapStatus.ESTABLISHED) {
@@ -237,8 +247,29 @@ final class MemberMonitor extends MemberHostListener {
         } else {
             log.info("member {} begins a new cluster with all others", config.id());
         }
-        beginsAsNew = others == BootstrapStatus.NEW;
+        // A founder stores the identity before it gets its vote, so that a restart finds both or neither.
+        beginsAsNew = others == BootstrapStatus.NEW
+                && takeIdentity(addresses.identity().ofFounders().orElseGet(() -> ClusterIdentity.random(random)));
         bootstrapStatus = beginsAsNew ? BootstrapStatus.NEW : BootstrapStatus.UNKNOWN;
+    }
+
+    /** Makes this member, which has no data, one of another cluster. If that fails, the member halts soon. */
+    private boolean takeIdentity(long identity) {
+        try {
+            if (addresses.generation().current() != 0) {
+                directory.get().noteGeneration(0);
+            }
+            directory.get().noteIdentity(identity);
+        } catch (IOException e) {
+            identityFailure =
+                    "member " + config.id() + " cannot note the identity of the cluster in its directory: " + e;
+            return false;
+        }
+        addresses.identity().set(identity, 0);
+        network.get().disconnectAll();
+        log.info(
+                "member {} belongs to the cluster with the identity {}", config.id(), ClusterIdentity.format(identity));
+        return true;
     }
 
     // ---- observing the member
@@ -247,6 +278,9 @@ final class MemberMonitor extends MemberHostListener {
     boolean onIteration(List<Member> running) {
         // There is one at most.
         running.forEach(member -> {
+            if (member.lifecycle() == Lifecycle.RUNNING) {
+                followIdentity(member);
+            }
             if (addresses.generation().isOutdated() && member.lifecycle() == Lifecycle.RUNNING) {
                 followRecovery(member);
             }
@@ -261,6 +295,18 @@ final class MemberMonitor extends MemberHostListener {
             }
         });
         return true;
+    }
+
+    /** Lets a member that has no data, and is not receiving any, join the cluster of the members that it has met. */
+    private void followIdentity(Member member) {
+        OptionalLong offer = addresses.identity().takeOffer();
+        if (offer.isPresent() && member.logEnd() == 0 && member.leader() == 0) {
+            takeIdentity(offer.getAsLong());
+        }
+        String failure = identityFailure;
+        if (failure != null) {
+            member.halt(failure);
+        }
     }
 
     /** Lets an empty member join the recovered cluster, and halts one that has data from before the recovery. */
@@ -463,6 +509,7 @@ final class MemberMonitor extends MemberHostListener {
             joined = false;
         }
         known = now;
+        addresses.identity().setServes(nowServing);
         lock.lock();
         try {
             serving = nowServing;

@@ -19,7 +19,7 @@ public final class AddressBook {
 
     private final Map<Integer, PeerAddress> configured;
     private final Map<Integer, PeerAddress> invited;
-    private final ClusterGeneration generation = new ClusterGeneration();
+    private final ClusterIdentity identity = new ClusterIdentity();
     private volatile Map<Integer, PeerAddress> all;
     private volatile List<Integer> initial;
     private volatile MemberList latest = MemberList.UNCHANGED;
@@ -48,7 +48,12 @@ public final class AddressBook {
 
     /** Returns the number of the cluster's last recovery from a lost quorum. Only members with the same connect. */
     public ClusterGeneration generation() {
-        return generation;
+        return identity.generation();
+    }
+
+    /** Returns the identity of the cluster. Only members with the same connect. */
+    public ClusterIdentity identity() {
+        return identity;
     }
 
     /** Returns the addresses of all members that may connect. */

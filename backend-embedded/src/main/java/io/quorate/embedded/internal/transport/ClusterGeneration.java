@@ -33,6 +33,12 @@ public final class ClusterGeneration {
         current = generation;
     }
 
+    /** Sets this member's generation, and forgets those that other members have shown. */
+    void reset(long generation) {
+        newest.set(0);
+        current = generation;
+    }
+
     /** Returns whether another member belongs to a later generation. */
     public boolean isOutdated() {
         return newest.get() > current;

@@ -114,6 +114,9 @@ final class ClusterStart {
             }
             allNew &= bootstrapStatus == BootstrapStatus.NEW;
         }
+        // Member 1 begins first, because it chooses the identity of the new cluster.
+        allNew &= settings.member() == 1
+                || settings.members().identity().ofFounders().isPresent();
         return allNew && bootstrapStatus() == BootstrapStatus.NEW ? BootstrapStatus.NEW : BootstrapStatus.UNKNOWN;
     }
 }

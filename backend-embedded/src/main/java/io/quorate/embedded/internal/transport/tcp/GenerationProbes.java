@@ -1,6 +1,8 @@
 package io.quorate.embedded.internal.transport.tcp;
 
 import io.quorate.embedded.internal.transport.ClusterGeneration;
+import io.quorate.embedded.internal.transport.wire.Refusal;
+import io.quorate.embedded.internal.transport.wire.RefusedException;
 import io.quorate.internal.EscapingLogger;
 import java.io.IOException;
 import java.time.Duration;
@@ -32,6 +34,10 @@ final class GenerationProbes {
                     try {
                         network.dialer.probe(member);
                     } catch (IOException e) {
+                        if (e instanceof RefusedException refused && refused.refusal() == Refusal.IDENTITY) {
+                            // A member with a small id makes no other call, and the others may never call it.
+                            network.reasons.obstructs(member, String.valueOf(e.getMessage()));
+                        }
                         log.debug("member {} did not say whether the cluster was recovered", member, e);
                     } finally {
                         ended.countDown();

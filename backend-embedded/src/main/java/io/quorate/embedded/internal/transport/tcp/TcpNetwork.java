@@ -28,6 +28,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -65,6 +66,7 @@ public final class TcpNetwork implements Network, Closeable {
 
     final Dialer dialer;
     final UnknownPeers notices;
+    private final UnknownPeers ofOtherClusters;
     private final AddressProbes addressProbes;
     final ConnectionFailures reasons = new ConnectionFailures();
     private final ConnectionRate rate;
@@ -72,6 +74,9 @@ public final class TcpNetwork implements Network, Closeable {
     private final AtomicLong lastWarning;
     private final CertificateExpiryAlert certificateExpiry;
     private final NameLookups names;
+    /** The members that were asked for their generation at the start; null once those of the log are asked too. */
+    private final AtomicReference<@Nullable List<Integer>> askedAtStart = new AtomicReference<>();
+
     private long lastSweep;
     private int sweepMillis = SWEEP_MILLIS;
     /** Set while this member decides whether to begin a new cluster. */
@@ -100,7 +105,8 @@ public final class TcpNetwork implements Network, Closeable {
                 TcpSettings.STRANGER_RATE, TcpSettings.ALL_STRANGERS_RATE, TcpSettings.MEMBER_RATE, settings.now());
         this.greeted = new PendingHandshakes(TcpSettings.MAX_HANDSHAKES);
         this.dialer = new Dialer(settings, handshake, reasons, rate::trust);
-        this.notices = new UnknownPeers(settings);
+        this.notices = UnknownPeers.withOtherMembers(settings);
+        this.ofOtherClusters = UnknownPeers.withOtherIdentity(settings);
         this.addressProbes = new AddressProbes(settings, this);
         this.certificateExpiry = new CertificateExpiryAlert(settings, this);
         this.names = new NameLookups(settings, threads, rate);
@@ -154,13 +160,17 @@ public final class TcpNetwork implements Network, Closeable {
         return closed ? Optional.empty() : reasons.misconfigurations(member -> !isConnected(member));
     }
 
-    /** Returns alerts about wrong addresses in the log, and about processes that have data but other members. */
+    /**
+     * Returns alerts about wrong addresses in the log, and about processes that have other members or another identity.
+     */
     public List<String> memberAlerts() {
         ClusterStart deciding = start;
         Optional<String> others = deciding == null ? notices.alert(member -> !isConnected(member)) : deciding.alert();
         return closed
                 ? List.of()
-                : Stream.concat(others.stream(), addressProbes.alert().stream()).toList();
+                : Stream.of(others, ofOtherClusters.alert(any -> true), addressProbes.alert())
+                        .flatMap(Optional::stream)
+                        .toList();
     }
 
     boolean isClosed() {
@@ -396,7 +406,12 @@ public final class TcpNetwork implements Network, Closeable {
             }
             // Any client can claim to be a member, so ignore the claim while the real member is connected.
             int member = refusal.member();
-            if (transport != null
+            if (refusal.refusal() == Refusal.IDENTITY) {
+                // An old machine may also return beside the member that has its id now.
+                ofOtherClusters.add(
+                        member,
+                        "member " + member + " at " + socket.getInetAddress().getHostAddress());
+            } else if (transport != null
                     && member != settings.member()
                     && settings.members().all().containsKey(member)
                     && !isConnected(member)) {
@@ -456,6 +471,15 @@ public final class TcpNetwork implements Network, Closeable {
     void learn(MemberList list) {
         settings.members().learn(list);
         settings.security().learn(list);
+        List<Integer> asked = list.members().isEmpty() ? null : askedAtStart.getAndSet(null);
+        if (asked != null) {
+            // The survivor of a recovery may be a member that only the log names, and may never call this one.
+            GenerationProbes.start(
+                    this,
+                    list.members().keySet().stream()
+                            .filter(id -> id != settings.member() && !asked.contains(id))
+                            .toList());
+        }
     }
 
     void shutdown(TcpTransport shut) {
@@ -542,11 +566,11 @@ public final class TcpNetwork implements Network, Closeable {
 
     /** Asks the other members whether the cluster was recovered, and waits for their answers for a short time. */
     public void askForGenerations() {
-        GenerationProbes.await(
-                this,
-                settings.members().all().keySet().stream()
-                        .filter(id -> id != settings.member())
-                        .toList());
+        List<Integer> configured = settings.members().all().keySet().stream()
+                .filter(id -> id != settings.member())
+                .toList();
+        askedAtStart.set(configured);
+        GenerationProbes.await(this, configured);
     }
 
     /** Closes the connections to all members. They connect again. */

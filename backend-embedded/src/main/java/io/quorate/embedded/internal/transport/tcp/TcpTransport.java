@@ -243,7 +243,12 @@ final class TcpTransport implements Transport {
 
     /** Breaks all connections. The member learns of each end as usual. */
     void disconnectAll() {
-        unfinished.forEach(TcpLink::abort);
+        List<TcpLink> links;
+        // Waits for a connection that is being added, because it may belong to a former identity.
+        synchronized (this) {
+            links = List.copyOf(unfinished);
+        }
+        links.forEach(TcpLink::abort);
     }
 
     // ---- called by threads that connect
@@ -291,7 +296,9 @@ final class TcpTransport implements Transport {
         TcpLink replaced;
         TcpLink link;
         synchronized (this) {
-            if (refusal(established.peer(), raw.getInetAddress()) != null) {
+            // This member may have taken another identity since the handshake.
+            if (refusal(established.peer(), raw.getInetAddress()) != null
+                    || established.identity() != settings.members().identity().current()) {
                 return false;
             }
             link = new TcpLink(this, settings, ++lastId, established, raw, secured);

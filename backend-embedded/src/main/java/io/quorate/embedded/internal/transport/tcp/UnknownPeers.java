@@ -1,5 +1,6 @@
 package io.quorate.embedded.internal.transport.tcp;
 
+import io.quorate.embedded.internal.transport.wire.Refusal;
 import io.quorate.internal.EscapingLogger;
 import java.util.Map;
 import java.util.Optional;
@@ -8,8 +9,8 @@ import java.util.function.IntPredicate;
 import org.slf4j.Logger;
 
 /**
- * The processes that have data of this cluster, but that this member has refused as unknown. One entry for each id.
- * Thread-safe.
+ * The processes that have data of a cluster with this name, but that this member has refused for one reason: it does
+ * not know them, or they have another identity. One entry for each id. Thread-safe.
  */
 final class UnknownPeers {
 
@@ -21,10 +22,29 @@ final class UnknownPeers {
     private record Notice(String sender, long first, long last) {}
 
     private final TcpSettings settings;
+
+    /** The rest of a sentence whose subject is the sender. */
+    private final String finding;
+
     private final Map<Integer, Notice> all = new ConcurrentSkipListMap<>();
 
-    UnknownPeers(TcpSettings settings) {
+    private UnknownPeers(TcpSettings settings, String finding) {
         this.settings = settings;
+        this.finding = finding;
+    }
+
+    /** Returns the list of the processes that have other members than this one. */
+    static UnknownPeers withOtherMembers(TcpSettings settings) {
+        return new UnknownPeers(
+                settings,
+                "has data of a cluster with this name, but has other members than this one. If it was removed, stop it."
+                        + " If it is a member, name all present members in this member's configuration. If both serve,"
+                        + " there are TWO CLUSTERS: stop the wrong one, and move its directories away");
+    }
+
+    /** Returns the list of the processes that this member keeps refusing, because they have another identity. */
+    static UnknownPeers withOtherIdentity(TcpSettings settings) {
+        return new UnknownPeers(settings, Refusal.IDENTITY.what());
     }
 
     /** Stores a notice. {@code sender} describes the process for an operator. */
@@ -50,7 +70,7 @@ final class UnknownPeers {
                 .map(Map.Entry::getValue)
                 .filter(notice -> isRecent(notice) && isLasting(notice))
                 .findFirst()
-                .map(UnknownPeers::explain);
+                .map(this::explain);
     }
 
     private boolean isRecent(Notice notice) {
@@ -61,9 +81,7 @@ final class UnknownPeers {
         return notice.last() - notice.first() >= SILENCES * settings.silence().toNanos();
     }
 
-    private static String explain(Notice notice) {
-        return notice.sender() + " has data of a cluster with this name, but has other members than this one. If it was"
-                + " removed, stop it. If it is a member, name all present members in this member's configuration. If both"
-                + " serve, there are TWO CLUSTERS: stop the wrong one, and move its directories away";
+    private String explain(Notice notice) {
+        return notice.sender() + " " + finding;
     }
 }

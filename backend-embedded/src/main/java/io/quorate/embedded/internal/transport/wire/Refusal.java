@@ -24,7 +24,12 @@ public enum Refusal {
             10,
             "has data of a recovery that the voter does not know. If that is from a former cluster, move the"
                     + " observer's directory away"),
-    FORMAT(11, "runs a release that is too old, so that the two share no format: upgrade it");
+    FORMAT(11, "runs a release that is too old, so that the two share no format: upgrade it"),
+    IDENTITY(
+            12,
+            "belongs to another cluster with the same name, so neither changes the other's data. Find out which cluster"
+                    + " you want. Stop the members of the other one, and keep their directories. Such a member can join"
+                    + " with a new, empty directory");
 
     final int number;
 
@@ -34,6 +39,11 @@ public enum Refusal {
     Refusal(int number, String what) {
         this.number = number;
         this.what = what;
+    }
+
+    /** Returns the rest of a sentence whose subject is the refused member. */
+    public String what() {
+        return what;
     }
 
     static Refusal of(int number) throws FrameException {
