@@ -2,6 +2,8 @@ package io.quorate.lease;
 
 import io.quorate.QuorateListener;
 import io.quorate.Subscription;
+import io.quorate.internal.EscapingLogger;
+import io.quorate.internal.QueuedLog;
 import io.quorate.lease.Lease.LossCause;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.spi.Session;
@@ -10,20 +12,26 @@ import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
- * Reports one attempt to acquire a lock, and the end of its lease, to the user's listener. While the attempt waits, it
- * also reports that at intervals.
+ * Reports one attempt to acquire a lock, and the end of its lease, to the user's listener and the debug log. While the
+ * attempt waits, it also reports that at intervals.
  *
  * <p>The calls come from the event loop, except that any thread may report the failure or the end of the lease. The
  * flag {@code decided} lets either a grant or a failure be reported, never both.
  */
 final class LockEventReporter implements WaitQueue.Observer {
 
+    private static final Logger log = EscapingLogger.of(LockEventReporter.class);
+
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
 
     /** The part of the lock's name before its first slash. Events carry it instead of the whole name. */
     private final String family;
+
+    /** The lock in words, with its whole name. Null if this attempt is not logged. */
+    private final @Nullable String description;
 
     private final RecipeContext events;
     private final AtomicBoolean decided = new AtomicBoolean();
@@ -33,15 +41,17 @@ final class LockEventReporter implements WaitQueue.Observer {
     private volatile boolean acquired;
     private volatile Subscription nextReport = () -> {};
 
-    private LockEventReporter(String family, RecipeContext events) {
+    private LockEventReporter(String family, @Nullable String description, RecipeContext events) {
         this.family = family;
+        this.description = description;
         this.events = events;
     }
 
     /** Returns an observer of one attempt for the recipe of the given name. */
-    static WaitQueue.Observer of(String name, RecipeContext events) {
-        return events.hasListener()
-                ? new LockEventReporter(QuorateListener.Event.familyOf(name), events)
+    static WaitQueue.Observer of(String name, String description, RecipeContext events) {
+        boolean isLogged = log.isDebugEnabled();
+        return events.hasListener() || isLogged
+                ? new LockEventReporter(QuorateListener.Event.familyOf(name), isLogged ? description : null, events)
                 : WaitQueue.Observer.NONE;
     }
 
@@ -70,6 +80,9 @@ final class LockEventReporter implements WaitQueue.Observer {
 
     private void reportWaiting(Session session) {
         if (!decided.get()) {
+            if (description != null) {
+                debug("Still waiting for {} after {}", description, since(begunNanos));
+            }
             events.emit(new LockEvent.Waiting(family, since(begunNanos)));
             scheduleReport(session);
         }
@@ -84,6 +97,9 @@ final class LockEventReporter implements WaitQueue.Observer {
         nextReport.close();
         grantedNanos = nanos();
         acquired = true;
+        if (description != null) {
+            debug("Acquired {} under token {} after waiting {}", description, token, since(begunNanos));
+        }
         events.emit(new LockEvent.Acquired(family, token, since(begunNanos), others));
     }
 
@@ -94,6 +110,10 @@ final class LockEventReporter implements WaitQueue.Observer {
             return;
         }
         Duration held = since(grantedNanos);
+        // The lease itself warns of the other causes.
+        if (description != null && (cause == LossCause.RELEASED || cause == LossCause.SESSION_CLOSED)) {
+            debug("Released {} under token {} after holding it for {}", description, token, held);
+        }
         events.emit(
                 cause == LossCause.RELEASED
                         ? new LockEvent.Released(family, token, held)
@@ -104,8 +124,18 @@ final class LockEventReporter implements WaitQueue.Observer {
     public void notGranted() {
         if (decided.compareAndSet(false, true)) {
             nextReport.close();
+            if (description != null) {
+                debug(
+                        "Did not acquire {} within {}: it was busy, or the attempt failed or was cancelled",
+                        description,
+                        since(begunNanos));
+            }
             events.emit(new LockEvent.NotAcquired(family, since(begunNanos)));
         }
+    }
+
+    private void debug(String pattern, Object... arguments) {
+        events.shared(QueuedLog.class, QueuedLog::withoutThreads).debug(log, pattern, arguments);
     }
 
     private Duration since(long nanos) {

@@ -14,16 +14,21 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The daemon threads of a client. They run the tasks of elections, the callbacks unless the user has brought an
- * executor, and a timer that works without a session. A thread starts when a task needs it, and ends when it has been
- * idle for a while. Only the timer's thread stays, because it runs the retries while no other thread can start.
+ * executor, the writer of the log, and a timer that works without a session. A thread starts when a task needs it, and
+ * ends when it has been idle for a while. Only the timer's thread stays, because it runs the retries while no other
+ * thread can start.
  *
  * <p>They have the context class loader of the code that opened the client. The thread that starts one may belong to a
  * backend that has outlived a reload of the application.
  */
 final class CallbackThreads {
 
+    /** How long a closing client waits for its last log lines. A log that blocks must not delay a shutdown. */
+    private static final Duration LOG_LIMIT = Duration.ofSeconds(1);
+
     private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
     private final ExecutorService executor;
+    private final ExecutorService logWriter;
     private final RelayExecutor callbacks;
     private final ScheduledThreadPoolExecutor timer;
 
@@ -36,6 +41,8 @@ final class CallbackThreads {
         AtomicInteger count = new AtomicInteger();
         this.executor = Executors.newCachedThreadPool(task ->
                 new CallbackThread(this, task, "quorate-callback-" + ownerName + "-" + count.incrementAndGet()));
+        this.logWriter =
+                Executors.newCachedThreadPool(task -> new CallbackThread(this, task, "quorate-log-" + ownerName));
         this.callbacks = new RelayExecutor(executor, retries);
         this.timer = new ScheduledThreadPoolExecutor(
                 1, task -> new CallbackThread(this, task, "quorate-timer-" + ownerName));
@@ -54,6 +61,11 @@ final class CallbackThreads {
     /** Returns the executor that gives each task a thread of its own. */
     Executor workers() {
         return executor;
+    }
+
+    /** Returns the executor for tasks that write to the log. */
+    Executor logWriter() {
+        return logWriter;
     }
 
     /**
@@ -111,6 +123,7 @@ final class CallbackThreads {
         timer.shutdownNow();
         callbacks.beforeShutdown();
         executor.shutdown();
+        logWriter.shutdown();
     }
 
     boolean isShutDown() {
@@ -122,6 +135,7 @@ final class CallbackThreads {
         try {
             // Unlike toNanos(), this conversion saturates instead of throwing.
             executor.awaitTermination(TimeUnit.NANOSECONDS.convert(limit), TimeUnit.NANOSECONDS);
+            logWriter.awaitTermination(LOG_LIMIT.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

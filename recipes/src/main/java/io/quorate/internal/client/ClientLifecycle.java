@@ -3,6 +3,7 @@ package io.quorate.internal.client;
 import io.quorate.QuorateException;
 import io.quorate.QuorateListener;
 import io.quorate.Subscription;
+import io.quorate.internal.QueuedLog;
 import io.quorate.internal.SimulatedThreads;
 import io.quorate.recipe.AuditLog;
 import io.quorate.recipe.CallbackExecutor;
@@ -10,6 +11,7 @@ import io.quorate.recipe.ClientResources;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RunningTasks;
+import io.quorate.recipe.SerialExecutor;
 import io.quorate.spi.Backend;
 import io.quorate.spi.EventLoop;
 import io.quorate.spi.Session;
@@ -79,6 +81,14 @@ public final class ClientLifecycle {
                 closeActions,
                 settings.auditLog());
         context.shared(ClientResources.class, client -> new ClientResources(threads::contains));
+        // Virtual time stands still while a line is written, and a thread would make a schedule depend on the log
+        // level.
+        Executor logWriter = time != null
+                ? Runnable::run
+                : new SerialExecutor(
+                        "the log",
+                        new RetryingExecutor(threads.logWriter(), this::scheduleWithoutThread, threads::isShutDown));
+        context.shared(QueuedLog.class, client -> new QueuedLog(logWriter));
     }
 
     /**

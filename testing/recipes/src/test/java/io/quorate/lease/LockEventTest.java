@@ -96,8 +96,8 @@ final class LockEventTest extends ModelClients {
     void attemptHasOneTimerUntilItIsDecided() {
         ScriptedSession session = new ScriptedSession();
         RecipeContext context = openObserved().context();
-        WaitQueue.Observer granted = LockEventReporter.of(NAME, context);
-        WaitQueue.Observer cancelled = LockEventReporter.of(NAME, context);
+        WaitQueue.Observer granted = LockEventReporter.of(NAME, "a lock", context);
+        WaitQueue.Observer cancelled = LockEventReporter.of(NAME, "a lock", context);
         granted.began(session);
         granted.began(session);
         cancelled.began(session);
@@ -113,7 +113,8 @@ final class LockEventTest extends ModelClients {
 
     @Test
     void grantAfterTheCallerHasGivenUpIsNotReported() {
-        WaitQueue.Observer attempt = LockEventReporter.of(NAME, openObserved().context());
+        WaitQueue.Observer attempt =
+                LockEventReporter.of(NAME, "a lock", openObserved().context());
 
         attempt.notGranted();
         attempt.granted(7, 0);

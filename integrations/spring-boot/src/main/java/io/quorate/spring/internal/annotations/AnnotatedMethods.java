@@ -244,7 +244,7 @@ public final class AnnotatedMethods implements SmartInstantiationAwareBeanPostPr
             if (!leaderOnly.containsKey(name)) {
                 requireNotStarted();
             }
-            LeaderOnlyWork work = leaderOnly.computeIfAbsent(name, same -> new LeaderOnlyWork());
+            LeaderOnlyWork work = leaderOnly.computeIfAbsent(name, LeaderOnlyWork::new);
             work.add(method);
             interceptors.add(calls.leaderOnly(method, work));
         }

@@ -18,6 +18,7 @@ record LeaderOnlyMethod(Method method, LeaderOnlyWork work, LeasedCalls calls) i
         Optional<MethodLeadership> term =
                 work.enter(Thread.currentThread(), calls.current().all());
         if (term.isEmpty()) {
+            work.logSkipped(method);
             return null;
         }
         Thread thread = Thread.currentThread();

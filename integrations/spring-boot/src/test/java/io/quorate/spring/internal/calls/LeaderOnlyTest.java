@@ -23,9 +23,12 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -138,6 +141,18 @@ final class LeaderOnlyTest {
                 .isSubsetOf("other");
         slow.mayEnd.countDown();
         eventually().until(this::runsCalls);
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void skippedCallIsLogged(CapturedOutput output) throws InterruptedException {
+        start("1h");
+        other.admin().evictAsync(leader()).join();
+        eventually().until(() -> next.hasLeadership() && !runsCalls());
+
+        work.remind(() -> {});
+
+        assertThat(output).contains("Skipped Work.remind, because this instance does not lead 'billing'");
     }
 
     @Test
