@@ -107,6 +107,7 @@
     <assertj.version>3.27.7</assertj.version>
     <agroal.version>2.8</agroal.version>
     <awaitility.version>4.4.1</awaitility.version>
+    <c3p0.version>0.11.2</c3p0.version>
     <commons-cli.version>1.9.0</commons-cli.version>
     <curator.version>5.9.0</curator.version>
     <errorprone.version>2.42.0</errorprone.version>

@@ -52,6 +52,15 @@ class CommitTest {
     }
 
     @Test
+    void rootCannotBeGuarded() {
+        Guard nested = Guard.allOf(List.of(Guard.exists(Key.of("/a")), Guard.exists(Key.ROOT)));
+
+        assertThatExceptionOfType(InvalidKeyException.class)
+                .isThrownBy(() ->
+                        Commit.builder().guard(nested).delete(Key.of("/a")).build());
+    }
+
+    @Test
     void rootCannotBeChanged() {
         assertThatExceptionOfType(InvalidKeyException.class)
                 .isThrownBy(() -> Commit.builder().update(Key.ROOT, null).build());

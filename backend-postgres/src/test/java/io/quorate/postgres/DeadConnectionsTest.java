@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.alibaba.druid.pool.DruidDataSource;
+import com.mchange.v2.c3p0.ComboPooledDataSource;
 import com.zaxxer.hikari.HikariDataSource;
 import io.agroal.api.AgroalDataSource;
 import io.agroal.api.configuration.supplier.AgroalDataSourceConfigurationSupplier;
@@ -45,6 +46,7 @@ final class DeadConnectionsTest extends ServerTest {
 
     enum Pool {
         AGROAL,
+        C3P0,
         DRUID,
         TOMCAT,
         HIKARI
@@ -132,6 +134,24 @@ final class DeadConnectionsTest extends ServerTest {
 
         assertThat(borrowed).hasValue(1);
         proxy.back().hold(false);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void poolKeepsItsPlaceAfterASilentTimeout(Pool kind) throws Exception {
+        TcpProxy proxy = proxy();
+        DataSource pool = filledPool(kind, proxy.port(), 1);
+        BorrowedConnection connection = take(connections(pool, DEFAULTS));
+        connection.setTimeout(Duration.ofMillis(200));
+        proxy.back().hold(true);
+        assertThatThrownBy(() -> connection.execute("select 1")).isInstanceOf(SQLException.class);
+        proxy.back().hold(false);
+
+        connection.abort();
+
+        try (Connection next = pool.getConnection()) {
+            execute(next, "select 1");
+        }
     }
 
     @Test
@@ -276,6 +296,16 @@ final class DeadConnectionsTest extends ServerTest {
                                 .acquisitionTimeout(Duration.ofSeconds(10))
                                 .exceptionSorter(new PostgreSQLExceptionSorter())
                                 .connectionFactoryConfiguration(each -> each.jdbcUrl(url)))));
+            case C3P0 -> {
+                ComboPooledDataSource pool = new ComboPooledDataSource();
+                own((AutoCloseable) pool::close);
+                pool.setJdbcUrl(url);
+                pool.setMinPoolSize(1);
+                pool.setInitialPoolSize(1);
+                pool.setMaxPoolSize(size);
+                pool.setCheckoutTimeout(10_000);
+                yield pool;
+            }
             case DRUID -> {
                 DruidDataSource pool = own(new DruidDataSource());
                 pool.setUrl(url);
