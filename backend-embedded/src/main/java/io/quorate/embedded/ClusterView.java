@@ -49,6 +49,7 @@ final class ClusterView {
         return String.join("\n", ViewText.format(new BackendView(KIND, serves(own.role()), rowsOf(known, own))));
     }
 
+    /** In these rows, {@link Member#voter()} means something else than in a view; see {@link #reportsThatItVotes}. */
     private static List<Member> rowsOf(MemberMonitor.Known known, MemberStatus own) {
         Member self = own.view(OptionalLong.empty());
         OptionalLong lag = own.role() == Role.LEADER ? OptionalLong.of(0) : OptionalLong.empty();
@@ -100,10 +101,7 @@ final class ClusterView {
         ids.add(config.id());
         Set<Integer> voters = known.members().voters();
         boolean available = known.leader() != 0 && serves(known.status().role());
-        long voting = voters.stream()
-                .map(this::stateOf)
-                .filter(member -> serves(member.role()) && member.voter())
-                .count();
+        long voting = voters.stream().filter(this::reportsThatItVotes).count();
         return new BackendView(
                 KIND,
                 available,
@@ -112,10 +110,20 @@ final class ClusterView {
                 failuresTolerated(voting, voters.size()));
     }
 
-    private Member view(int id, boolean isVoter) {
+    /**
+     * Returns whether a member says that it {@linkplain #votes takes part in commits} now. Its report carries that in
+     * the field {@code voter}. In the result of {@link #describe}, that field says whether the member is on the list of
+     * voters, even if it is down.
+     */
+    private boolean reportsThatItVotes(int id) {
+        Member report = stateOf(id);
+        return serves(report.role()) && report.voter();
+    }
+
+    private Member view(int id, boolean isListedAsVoter) {
         Member state = stateOf(id);
         Optional<String> alert = state.alert();
-        if (isVoter && !isConnected(id)) {
+        if (isListedAsVoter && !isConnected(id)) {
             alert = Optional.of("member " + config.id() + " does not reach the voter " + id
                     + ": start it, or remove it if it will not return");
         }
@@ -127,7 +135,7 @@ final class ClusterView {
                 .filter(row -> serves(state.role()))
                 .map(Member::behind)
                 .orElse(OptionalLong.empty());
-        return row(state, behind, alert, address, isVoter);
+        return row(state, behind, alert, address, isListedAsVoter);
     }
 
     private Member stateOf(int id) {

@@ -38,6 +38,15 @@ public final class Sharing implements AutoCloseable {
     /** The longest open state, in own waits. The service may have recovered for this instance alone. */
     private static final int MAX_WAITS = 3;
 
+    /** The value of {@link Period#lastWaitNanos} before the first trial of an outage. */
+    private static final long NO_TRIAL_YET = -1;
+
+    /** The time until the next claim if none is planned. */
+    private static final long NO_CLAIM = 0;
+
+    /** The age of a success that has never happened. It exceeds each outage, and a difference does not overflow. */
+    private static final long NEVER_NANOS = Long.MAX_VALUE / 2;
+
     /** The breaker of this instance. Its methods run on any thread, also on the event loop, and must not block. */
     public interface Breaker {
 
@@ -52,15 +61,15 @@ public final class Sharing implements AutoCloseable {
      * The time that a breaker spends in one state.
      *
      * @param outageNanos when the breaker was last closed
-     * @param lastWaitNanos how long it was open before its last trial. It is negative before the first trial, so a
-     *     short outage runs exactly as without sharing
+     * @param lastWaitNanos how long it was open before its last trial. It is {@link #NO_TRIAL_YET} before the first
+     *     trial, so a short outage runs exactly as without sharing
      */
     private record Period(State state, long sinceNanos, long outageNanos, long lastWaitNanos) {
 
         Period then(State next, long now) {
             long outage = state == State.CLOSED ? now : outageNanos;
             return switch (next) {
-                case CLOSED -> new Period(next, now, now, -1);
+                case CLOSED -> new Period(next, now, now, NO_TRIAL_YET);
                 case OPEN -> new Period(next, now, outage, lastWaitNanos);
                 case HALF_OPEN -> new Period(next, now, outage, now - sinceNanos);
             };
@@ -94,7 +103,9 @@ public final class Sharing implements AutoCloseable {
 
     private long lastCallNanos;
     private long lastSuccessNanos;
-    private boolean isClosed;
+
+    /** Whether {@link #close()} was called. This has nothing to do with {@link State#CLOSED}. */
+    private boolean isDisposed;
 
     Sharing(BreakerWatch watch, Key root, Breaker breaker) {
         this.watch = watch;
@@ -104,11 +115,11 @@ public final class Sharing implements AutoCloseable {
         this.turns = new TrialTurns(watch, root);
         this.timer = watch.newTimer();
         long now = watch.nanos();
-        this.period = new Period(State.CLOSED, now, now, -1);
+        this.period = new Period(State.CLOSED, now, now, NO_TRIAL_YET);
         this.advice = new Advice(null, now, period, now);
         this.lastCallNanos = now - ACTIVE_NANOS;
         // An instance that has never succeeded joins an outage of any age.
-        this.lastSuccessNanos = now - Long.MAX_VALUE / 2;
+        this.lastSuccessNanos = now - NEVER_NANOS;
     }
 
     /**
@@ -193,7 +204,7 @@ public final class Sharing implements AutoCloseable {
     @Override
     public void close() {
         watch.lock().run(() -> {
-            isClosed = true;
+            isDisposed = true;
             sync();
         });
     }
@@ -217,39 +228,41 @@ public final class Sharing implements AutoCloseable {
             long now = watch.nanos();
             boolean isTick = isTicking && now - tickNanos >= 0;
             boolean hasCalls = takeCalls(now, isTick);
-            boolean isActive = !isClosed && now - lastCallNanos < ACTIVE_NANOS;
-            boolean isOpen = isActive && current.state() != State.CLOSED;
+            boolean isActive = !isDisposed && now - lastCallNanos < ACTIVE_NANOS;
+            boolean isActiveInOutage = isActive && current.state() != State.CLOSED;
             Advice before = advice;
-            long claimInNanos = advise(current, isOpen, now);
-            schedule(now, isTick, hasCalls || isOpen, claimInNanos);
+            long claimInNanos = advise(current, isActiveInOutage, now);
+            schedule(now, isTick, hasCalls || isActiveInOutage, claimInNanos);
             boolean hasOverrideChanged = !Objects.equals(before.override(), advice.override());
             boolean wasDelayed = before.trialNanos() - now > 0;
             boolean isDelayed = advice.trialNanos() != now;
             boolean mayDelayHaveChanged = current.state() == State.OPEN && (wasDelayed || isDelayed);
             // An idle breaker has no ticks. The refresh lets it close itself.
-            boolean isOpenButIdle = !isActive && current.state() != State.CLOSED;
-            if (isTick || hasOverrideChanged || mayDelayHaveChanged || isOpenButIdle) {
+            boolean isIdleInOutage = !isActive && current.state() != State.CLOSED;
+            if (isTick || hasOverrideChanged || mayDelayHaveChanged || isIdleInOutage) {
                 watch.lock().report(breaker::refresh);
             }
         });
     }
 
-    /** Sends the writes that are due, and sets the advice. Returns the time until the next claim, or 0. */
-    private long advise(Period current, boolean isOpen, long now) {
+    /**
+     * Sends the writes that are due, and sets the advice. Returns the time until the next claim, or {@link #NO_CLAIM}.
+     */
+    private long advise(Period current, boolean isActiveInOutage, long now) {
         BreakerEntries entries = watch.entriesOf(root);
         boolean hasStateChanged = !current.equals(advice.period());
         if (hasStateChanged) {
             turns.used();
         }
         turns.follow(entries.turn(), lastSuccessNanos, now);
-        boolean withdrawsReport = report.hasPlace() && !isOpen;
+        boolean withdrawsReport = report.hasPlace() && !isActiveInOutage;
         turns.endOutage(hadGoodTrial.getAndSet(false) || withdrawsReport);
-        report.set(isOpen);
+        report.set(isActiveInOutage);
 
         long delay = 0;
-        long claimIn = 0;
+        long claimIn = NO_CLAIM;
         boolean canShareTrials = watch.isCurrent() && report.hasPlace();
-        boolean isOpenAfterTrial = current.state() == State.OPEN && current.lastWaitNanos() >= 0;
+        boolean isOpenAfterTrial = current.state() == State.OPEN && current.lastWaitNanos() > NO_TRIAL_YET;
         Session session = canShareTrials ? watch.session() : null;
         if (session != null && isOpenAfterTrial) {
             long ownWait = turns.hasMetOthers() ? breaker.waitInOpenState().toNanos() : current.lastWaitNanos();
@@ -263,7 +276,7 @@ public final class Sharing implements AutoCloseable {
                 claimIn = turns.claimIfDue(session, wait, current.sinceNanos(), failingNanos, now);
             }
         }
-        boolean hasOverrideEnded = isClosed || now - entries.overrideEndsNanos() >= 0;
+        boolean hasOverrideEnded = isDisposed || now - entries.overrideEndsNanos() >= 0;
         ManualOverride override = hasOverrideEnded ? null : entries.override();
         advice = new Advice(override, entries.overrideEndsNanos(), current, now + Math.max(0, delay));
         return claimIn;
@@ -293,7 +306,7 @@ public final class Sharing implements AutoCloseable {
             isTicking = needsTicks || hadCall;
         }
         long delay = isTicking ? tickNanos - now : lastCallNanos + ACTIVE_NANOS - now;
-        if (claimInNanos > 0) {
+        if (claimInNanos > NO_CLAIM) {
             delay = Math.min(delay, claimInNanos);
         }
         if (advice.override() != null) {

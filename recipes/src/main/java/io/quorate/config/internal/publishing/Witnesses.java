@@ -25,7 +25,7 @@ record Witnesses(List<SessionId> all, Map<Part, List<SessionId>> byPart, Set<Str
     static final Witnesses NONE = new Witnesses(List.of(), Map.of(), Set.of());
 
     /** A changed key, as the instances of one {@linkplain ChangeUse#kind kind} use it. */
-    record Part(String key, String kind) {}
+    record Part(String key, ChangeUse.Kind kind) {}
 
     /** Collects the answers to a check. If no key has changed, each instance is as good as any other. */
     static Witnesses of(List<Reply> replies, Set<String> changed) {

@@ -21,24 +21,53 @@ import java.util.stream.Stream;
  *
  * <pre>
  * report of the codec                                 keys          kind
- * min and max are plain, colour is unknown            max           empty
- * nothing                                             colour, max   "unreported"
- * only min is in effect, because max is overridden    none          empty
+ * min and max are plain, colour is unknown            max           WHOLE_VALUES
+ * nothing                                             colour, max   UNREPORTED
+ * only min is in effect, because max is overridden    none          WHOLE_VALUES
  * </pre>
  *
  * <p>If the same values are one document, the only key is {@code document}. An instance that ignores {@code colour}
- * then uses that key, and its kind is a hash of the ignored path. It uses nothing if only {@code colour} changes.
+ * then uses that key, and its kind has a hash of the ignored path. It uses nothing if only {@code colour} changes.
  *
  * @param keys the changed keys of the entries that it uses
- * @param kind tells instances apart that use those keys differently, such as other parts of a document. It is empty if
- *     the instance uses their whole values
+ * @param kind tells instances apart that use those keys differently, such as other parts of a document
  */
-public record ChangeUse(Set<String> keys, String kind) {
+public record ChangeUse(Set<String> keys, Kind kind) {
 
-    static final ChangeUse NONE = new ChangeUse(Set.of(), "");
+    static final ChangeUse NONE = new ChangeUse(Set.of(), Kind.WHOLE_VALUES);
 
-    /** The kind of a codec that reports nothing. It may use any key, but does not replace a known user of that key. */
-    private static final String UNREPORTED = "unreported";
+    /**
+     * The way in which an instance uses the changed keys.
+     *
+     * @param isReported false if the instance cannot tell whether it reads them. It then does not replace a known user
+     * @param pathsHash identifies the paths within a document that set this instance apart; empty if there are none
+     */
+    public record Kind(boolean isReported, String pathsHash) {
+
+        static final Kind WHOLE_VALUES = new Kind(true, "");
+
+        /** The kind of a codec that reports nothing. */
+        static final Kind UNREPORTED = new Kind(false, "");
+
+        private static final String UNREPORTED_PREFIX = "unreported";
+
+        /** Keeps only a hash, because a document may have more paths than fit into a status. */
+        static Kind of(boolean isReported, Set<String> paths) {
+            int hash = new TreeSet<>(paths).toString().hashCode();
+            return new Kind(isReported, paths.isEmpty() ? "" : Integer.toHexString(hash));
+        }
+
+        static Kind parse(String text) {
+            return text.startsWith(UNREPORTED_PREFIX)
+                    ? new Kind(false, text.substring(UNREPORTED_PREFIX.length()))
+                    : new Kind(true, text);
+        }
+
+        /** Returns the stored form. */
+        String format() {
+            return isReported ? pathsHash : UNREPORTED_PREFIX + pathsHash;
+        }
+    }
 
     /**
      * The result of decoding some entries.
@@ -66,13 +95,13 @@ public record ChangeUse(Set<String> keys, String kind) {
         changed.removeIf(key -> !before.knows(key) && !after.knows(key));
         boolean reportsNothing = before.usage().isEmpty() && after.usage().isEmpty();
         if (reportsNothing) {
-            return new ChangeUse(changed, UNREPORTED);
+            return new ChangeUse(changed, Kind.UNREPORTED);
         }
         Set<String> ignoredPaths =
                 Stream.concat(before.unknownPaths(), after.unknownPaths()).collect(Collectors.toSet());
         boolean changesOnlyIgnoredPaths =
                 !ignoredPaths.isEmpty() && before.value().equals(after.value());
-        return changesOnlyIgnoredPaths ? NONE : new ChangeUse(changed, kindOf(ignoredPaths));
+        return changesOnlyIgnoredPaths ? NONE : new ChangeUse(changed, Kind.of(true, ignoredPaths));
     }
 
     /** Compares the values that are in effect. Each has a name, which is a key or a path within the document. */
@@ -86,7 +115,7 @@ public record ChangeUse(Set<String> keys, String kind) {
         // An instance that knows no reader of a key may not use it, so it does not replace a known user of that key.
         boolean isRead = changedNames.stream()
                 .allMatch(name -> before.usage().isPlain(name) || after.usage().isPlain(name));
-        return new ChangeUse(changed, (isRead ? "" : UNREPORTED) + kindOf(changedPaths));
+        return new ChangeUse(changed, Kind.of(isRead, changedPaths));
     }
 
     /**
@@ -115,12 +144,5 @@ public record ChangeUse(Set<String> keys, String kind) {
         paths.removeAll(before.entries().keys());
         paths.removeAll(after.entries().keys());
         return paths;
-    }
-
-    /** Returns a hash, because a document may have more paths than fit into a status. */
-    private static String kindOf(Set<String> paths) {
-        return paths.isEmpty()
-                ? ""
-                : Integer.toHexString(new TreeSet<>(paths).toString().hashCode());
     }
 }

@@ -148,7 +148,7 @@ public record InstanceEntry(Key key, Instance instance, Fields fields) {
      * use different parts of the same document.
      */
     public static String describe(ChangeUse use, Set<String> changed) {
-        return bits(changed, use.keys()::contains) + " " + use.kind();
+        return bits(changed, use.keys()::contains) + " " + use.kind().format();
     }
 
     /** Reads the statuses among some entries, in the order in which they appeared. */
@@ -204,7 +204,8 @@ public record InstanceEntry(Key key, Instance instance, Fields fields) {
                                     answer.get("unchecked").lines().toList()),
                             keys(candidate.keys(), answer.get("plain")),
                             keys(candidate.keys(), answer.get("secret")),
-                            new ChangeUse(keys(changed, uses), uses.substring(uses.indexOf(' ') + 1)),
+                            new ChangeUse(
+                                    keys(changed, uses), ChangeUse.Kind.parse(uses.substring(uses.indexOf(' ') + 1))),
                             answer.get("altered").lines().collect(Collectors.toSet()));
                 });
     }
