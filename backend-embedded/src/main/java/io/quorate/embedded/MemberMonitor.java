@@ -222,9 +222,9 @@ final class MemberMonitor extends MemberHostListener {
                                     .map(pattern -> "run at least " + pattern.voters()
                                             + " replicas, with podManagementPolicy Parallel"
                                             + " and publishNotReadyAddresses")
-                                    .orElse(
-                                            "start those that do not run, and set bootstrap=true for all."
-                                                    + " Member 1 begins first, and its log names each member that it cannot reach"));
+                                    .orElse("start those that do not run, and set bootstrap=true for all."
+                                            + " Member 1 begins first, and its log names each member"
+                                            + " that it cannot reach"));
         }
         known = alone(status);
         started.complete(null);

@@ -297,8 +297,7 @@ final class DeadConnectionsTest extends ServerTest {
                                 .exceptionSorter(new PostgreSQLExceptionSorter())
                                 .connectionFactoryConfiguration(each -> each.jdbcUrl(url)))));
             case C3P0 -> {
-                ComboPooledDataSource pool = new ComboPooledDataSource();
-                own((AutoCloseable) pool::close);
+                ComboPooledDataSource pool = own(new ComboPooledDataSource());
                 pool.setJdbcUrl(url);
                 pool.setMinPoolSize(1);
                 pool.setInitialPoolSize(1);

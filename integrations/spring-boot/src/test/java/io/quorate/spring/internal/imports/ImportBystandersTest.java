@@ -136,8 +136,8 @@ final class ImportBystandersTest extends ImportFixture {
 
     @Test
     void swappedEntriesReachASetterAndNeedARestartInARecord() throws InterruptedException {
-        String text =
-                "shop: {required.name: a, routes.settable: &map {%s: x, %s: x}, routes.fixed: *map, fixed.routes: *map}";
+        String text = "shop: {required.name: a, routes.settable: &map {%s: x, %s: x},"
+                + " routes.fixed: *map, fixed.routes: *map}";
         prices.publish(document(text.formatted("all", "admin")));
         ConfigurableApplicationContext shop = startShapes();
 
