@@ -221,7 +221,9 @@ final class OldInstance implements AutoCloseable {
                 .override(CircuitBreaker.ManualOverride.forcedOpen("maintenance", Duration.ofDays(36_500)));
         CircuitBreaker post = client.circuitBreaker("post");
         post.transitionTo(CircuitBreaker.State.HALF_OPEN);
-        post.acquirePermission().onError(new IOException("refused"));
+        while (post.state() != CircuitBreaker.State.OPEN) {
+            post.acquirePermission().onError(new IOException("refused"));
+        }
         try (var turn = client.watch(Key.of("/breakers/shared/post/turn"))) {
             turn.await(entries -> !entries.isEmpty(), LIMIT);
         }
