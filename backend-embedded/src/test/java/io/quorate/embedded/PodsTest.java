@@ -260,7 +260,7 @@ final class PodsTest {
 
         EnsembleMember stale = pods.start(MemberOptions.from(settings(2, "shop.example")));
 
-        awaitAlert(stale, "former cluster");
+        awaitAlert(stale, wasRecovered ? "former cluster" : "belongs to another cluster");
         assertThat(stale.isReady()).isFalse();
         assertThat(pods.member(1).isReady()).isTrue();
     }
