@@ -10,6 +10,7 @@ import io.quorate.spring.ClusterScheduled;
 import io.quorate.spring.internal.annotations.RecipeLifecycle;
 import io.quorate.support.Gate;
 import io.quorate.support.RealTime;
+import jakarta.annotation.PostConstruct;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -19,6 +20,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -36,6 +38,7 @@ import org.springframework.boot.logging.LoggerConfiguration;
 import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 
 /**
@@ -62,6 +65,11 @@ final class ImportBystandersTest extends ImportFixture {
 
     /** Starts the shapes with a file of their own, which has a lower precedence than the import. */
     private ConfigurableApplicationContext startWith(Map<String, String> local) throws InterruptedException {
+        return startWith(BeanShapes.class, local);
+    }
+
+    private ConfigurableApplicationContext startWith(Class<?> application, Map<String, String> local)
+            throws InterruptedException {
         prices.publish(set("shop.required.name", "a"));
         Path file = directory.resolve("local.properties");
         try {
@@ -70,7 +78,7 @@ final class ImportBystandersTest extends ImportFixture {
             throw new UncheckedIOException(e);
         }
         return start(
-                BeanShapes.class,
+                application,
                 "file:" + file + "," + IMPORT,
                 "--spring.application.name=shop",
                 "--spring.autoconfigure.exclude=",
@@ -173,6 +181,86 @@ final class ImportBystandersTest extends ImportFixture {
         apply(set("info.secret", EarlyImportFixture.cipher("new")));
 
         assertThat(bean).hasToString("new");
+    }
+
+    @Test
+    void emptiedPlaceholderKeepsTheOtherEntriesOfAMap() throws InterruptedException {
+        prices.publish(set("info.tenant", "ana"));
+        BeanShapes.Routes routes =
+                startWith(Map.of("shop.routes.fixed.tenant", "${info.tenant:}")).getBean(BeanShapes.Routes.class);
+        routes.getFixed().put("added", "x");
+
+        apply(ConfigUpdate.create().remove("info.tenant"));
+
+        assertThat(routes.getFixed()).hasToString("{health=open, tenant=, added=x}");
+    }
+
+    /** The binder sets an empty text, but skips an empty number. */
+    @ParameterizedTest
+    @CsvSource({"info.name, 1, b1, b3", "info.limit, a8, b8, b3"})
+    void emptiedPlaceholderKeepsANestedObjectThatAServiceHolds(String key, String emptied, String named, String limited)
+            throws InterruptedException {
+        prices.publish(set("info.name", "a").set("info.limit", "1"));
+        BeanShapes.Plain plain = startWith(Map.of(
+                        "shop.plain.optional.name", "${info.name:}", "shop.plain.optional.limit", "${info.limit:}"))
+                .getBean("plain", BeanShapes.Plain.class);
+        Object held = plain.getOptional();
+
+        apply(ConfigUpdate.create().remove(key));
+        assertThat(held).hasToString(emptied);
+        apply(set("info.name", "b"));
+        assertThat(held).hasToString(named);
+        apply(set("info.limit", "3"));
+        assertThat(held).hasToString(limited);
+    }
+
+    /** Nobody can find out which timeout it had before the first binding. */
+    static class WithoutGetter extends BeanShapes.Service {
+        long millis = 1_000;
+
+        @PostConstruct
+        void open() {
+            pool = Executors.newSingleThreadExecutor();
+        }
+
+        void setTimeout(Duration timeout) {
+            millis = timeout.toMillis();
+        }
+    }
+
+    @Import(BeanShapes.class)
+    static class WithAClient {
+        @Bean
+        @ConfigurationProperties("shop.client")
+        WithoutGetter client() {
+            return new WithoutGetter();
+        }
+
+        @Bean
+        @ConfigurationProperties("shop.later")
+        BeanShapes.Named later() {
+            return new BeanShapes.Named();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"info.timeout", "shop.client.timeout"})
+    void valueThatCannotBeRestoredIsReportedAndStopsNoOtherChange(String key) throws InterruptedException {
+        prices.publish(set(key, "7s"));
+        ConfigurableApplicationContext shop =
+                startWith(WithAClient.class, Map.of("shop.client.timeout", "${info.timeout:}"));
+        WithoutGetter client = shop.getBean(WithoutGetter.class);
+
+        assertThat(apply(ConfigUpdate.create().remove(key)).problem()).isPresent();
+        assertThat(apply(set("shop.client.name", "b").set("shop.later.name", "b"))
+                        .problem())
+                .isPresent();
+
+        assertThat(client).hasToString("b");
+        assertThat(client.pool.isShutdown()).isFalse();
+        assertThat(shop.getBean("later")).hasToString("b");
+        assertThat(apply(set(key, "2s")).problem()).isEmpty();
+        assertThat(client.millis).isEqualTo(2_000);
     }
 
     @EnableConfigurationProperties(WebEndpointProperties.class)
