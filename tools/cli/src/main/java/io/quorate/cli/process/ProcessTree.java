@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 
 /**
  * A command and all processes that it has started, directly or not.
@@ -31,6 +32,17 @@ final class ProcessTree {
 
     private final Set<ProcessHandle> known = new LinkedHashSet<>();
 
+    /** Tells the id of the process that the machine has started last, or 0 if that is unknown. */
+    private final LongSupplier newestPid;
+
+    ProcessTree() {
+        this(ProcessTree::readNewestPid);
+    }
+
+    ProcessTree(LongSupplier newestPid) {
+        this.newestPid = newestPid;
+    }
+
     /** Returns the name of the environment variable that marks the processes. */
     String marker() {
         return marker;
@@ -52,13 +64,18 @@ final class ProcessTree {
 
     /** Searches all processes of the machine for new members, and returns those of the tree that it found running. */
     List<ProcessHandle> scan() {
-        long newest = newestPid();
-        Set<ProcessHandle> found = new LinkedHashSet<>(running());
-        ProcessHandle.allProcesses().filter(this::hasMarker).forEach(found::add);
-        // A member may have started its successor and ended during the search. The successor has a larger id.
-        for (long pid = newest + 1; pid <= newestPid() && pid < newest + MAX_NEW_PROCESSES; pid++) {
-            ProcessHandle.of(pid).filter(this::hasMarker).ifPresent(found::add);
-        }
+        Set<ProcessHandle> found = new LinkedHashSet<>();
+        long newest;
+        do {
+            newest = newestPid.getAsLong();
+            found.addAll(running());
+            ProcessHandle.allProcesses().filter(this::hasMarker).forEach(found::add);
+            // A member may have started its successor and ended during the search. The successor has a larger id,
+            // unless the ids have wrapped around. Then the search is repeated.
+            for (long pid = newest + 1; pid <= newestPid.getAsLong() && pid < newest + MAX_NEW_PROCESSES; pid++) {
+                ProcessHandle.of(pid).filter(this::hasMarker).ifPresent(found::add);
+            }
+        } while (newestPid.getAsLong() < newest);
         List<ProcessHandle> roots = found.stream()
                 .filter(process -> process.parent().filter(found::contains).isEmpty())
                 .toList();
@@ -78,23 +95,30 @@ final class ProcessTree {
         return stat.isEmpty() ? "" : stat.substring(stat.lastIndexOf(')') + 2).split(" ", 4)[2];
     }
 
-    private static long newestPid() {
+    private static long readNewestPid() {
         String load = procFile("loadavg").strip();
         return load.isEmpty() ? 0 : Long.parseLong(load.substring(load.lastIndexOf(' ') + 1));
     }
 
     private boolean hasMarker(ProcessHandle process) {
-        String environment = procFile(process.pid() + "/environ");
+        String environment = environmentOf(process);
         // The environment is empty for a moment while a process loads another program.
         for (int i = 0; i < MAX_REREADS && environment.isEmpty(); i++) {
             boolean isLoading = isLoading(process);
-            environment = procFile(process.pid() + "/environ");
+            environment = environmentOf(process);
             if (!isLoading) {
                 break;
             }
             LockSupport.parkNanos(REREAD_NANOS);
         }
         return environment.contains(marker + "=");
+    }
+
+    /** Reads the environment again if its text breaks off, because the process has just loaded another program. */
+    private static String environmentOf(ProcessHandle process) {
+        String file = process.pid() + "/environ";
+        String environment = procFile(file);
+        return environment.isEmpty() || environment.endsWith("\0") ? environment : procFile(file);
     }
 
     /** Returns whether a process runs or waits for the disk, and has memory, which threads of the kernel have not. */
