@@ -133,7 +133,10 @@ public final class TcpProxy implements AutoCloseable {
         while (!server.isClosed()) {
             try {
                 Socket client = server.accept();
+                // In this order, so that a refusal followed by a cut lets no connection through.
+                open.add(client);
                 if (refusing) {
+                    open.remove(client);
                     close(client);
                 } else {
                     daemon("proxy on " + port() + ", a connection", () -> connect(client));
@@ -146,7 +149,6 @@ public final class TcpProxy implements AutoCloseable {
 
     private void connect(Socket client) {
         Socket member = new Socket();
-        open.add(client);
         open.add(member);
         try {
             // An accepted connection sends nothing itself, so even the first packet is held back.
