@@ -32,7 +32,7 @@ final class ProcessTree {
 
     private final Set<ProcessHandle> known = new LinkedHashSet<>();
 
-    /** Tells the id of the process that the machine has started last, or 0 if that is unknown. */
+    /** Returns the id of the process that the machine has started last, or 0 if that is unknown. */
     private final LongSupplier newestPid;
 
     ProcessTree() {
@@ -114,7 +114,7 @@ final class ProcessTree {
         return environment.contains(marker + "=");
     }
 
-    /** Reads the environment again if its text breaks off, because the process has just loaded another program. */
+    /** Reads the environment again if it is truncated, because the process has just loaded another program. */
     private static String environmentOf(ProcessHandle process) {
         String file = process.pid() + "/environ";
         String environment = procFile(file);

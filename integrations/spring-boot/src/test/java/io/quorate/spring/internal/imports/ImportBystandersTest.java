@@ -195,7 +195,7 @@ final class ImportBystandersTest extends ImportFixture {
         assertThat(routes.getFixed()).hasToString("{health=open, tenant=, added=x}");
     }
 
-    /** The binder sets an empty text, but skips an empty number. */
+    /** The binder sets an empty string, but skips an empty number. */
     @ParameterizedTest
     @CsvSource({"info.name, 1, b1, b3", "info.limit, a8, b8, b3"})
     void emptiedPlaceholderKeepsANestedObjectThatAServiceHolds(String key, String emptied, String named, String limited)
@@ -214,7 +214,7 @@ final class ImportBystandersTest extends ImportFixture {
         assertThat(held).hasToString(limited);
     }
 
-    /** Nobody can find out which timeout it had before the first binding. */
+    /** Quorate cannot read the timeout that this bean had before its first binding. */
     static class WithoutGetter extends BeanShapes.Service {
         long millis = 1_000;
 
