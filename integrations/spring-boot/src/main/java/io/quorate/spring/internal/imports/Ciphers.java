@@ -58,14 +58,26 @@ final class Ciphers {
 
     /** Decrypts the application's own values again, because an import may have begun or ceased to override one. */
     static void update(ConfigurableEnvironment environment) {
+        update(environment, environment);
+    }
+
+    /** Returns a copy of an environment, with the decrypted values that it would have if an import had other values. */
+    static ConfigurableEnvironment updatedFor(
+            String source, Map<String, String> values, ConfigurableEnvironment environment) {
+        ConfigurableEnvironment copy = RecordingSource.copy(environment, UnaryOperator.identity());
+        update(copy, RecordingSource.copy(environment, source, values));
+        return copy;
+    }
+
+    private static void update(ConfigurableEnvironment environment, ConfigurableEnvironment encrypted) {
         MutablePropertySources sources = environment.getPropertySources();
         if (!HAS_SPRING_CLOUD || SpringCloud.hasBootstrap(environment)) {
             return;
         }
         if (sources.contains(DECRYPTED)) {
-            sources.replace(DECRYPTED, SpringCloud.decrypt(environment));
+            sources.replace(DECRYPTED, SpringCloud.decrypt(encrypted));
         } else if (sources.stream().anyMatch(Ciphers::hasCiphertext)) {
-            sources.addFirst(SpringCloud.decrypt(environment));
+            sources.addFirst(SpringCloud.decrypt(encrypted));
         }
     }
 

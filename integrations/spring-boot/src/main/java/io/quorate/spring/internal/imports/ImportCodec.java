@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -85,6 +86,8 @@ final class ImportCodec implements ConfigCodec<ImportCodec.Imported> {
     /** The values with which Spring has created the beans; null while they load. */
     private volatile @Nullable Imported initial;
 
+    private volatile LibraryKeys libraryKeys = new LibraryKeys(Optional::empty);
+
     /**
      * The places, such as {@code @Value} fields, that fail the check although the application has started, so the check
      * is wrong about them.
@@ -135,8 +138,13 @@ final class ImportCodec implements ConfigCodec<ImportCodec.Imported> {
         return location;
     }
 
-    /** Notes that Spring creates the beans with these values. */
-    void onLoaded(Imported values) {
+    /**
+     * Notes that Spring creates the beans with these values.
+     *
+     * @param adopted returns the values that the watcher has adopted last
+     */
+    void onLoaded(Imported values, Supplier<Optional<Imported>> adopted) {
+        libraryKeys = new LibraryKeys(adopted);
         initial = values;
     }
 
@@ -162,7 +170,11 @@ final class ImportCodec implements ConfigCodec<ImportCodec.Imported> {
             Candidate candidate = rules.read(entries);
             ImportTrial trial = trial(candidate.imported());
             report(entries, candidate, trial, keys);
-            restartKeys(candidate.imported(), trial).forEach(keys::needsRestart);
+            Differences changes = changesOf(candidate.imported(), trial);
+            restartKeys(changes).forEach(keys::needsRestart);
+            libraryKeys
+                    .onDecoded(candidate.imported(), changes.keys(each -> each.reboundInLibraries()::contains))
+                    .forEach(keys::needsRestart);
             return accepted(candidate.imported(), trial);
         });
     }
@@ -225,7 +237,11 @@ final class ImportCodec implements ConfigCodec<ImportCodec.Imported> {
 
     /** Returns the keys for which some reader keeps another value than a revision gives it. */
     Set<String> restartKeys(Imported values, ImportTrial trial) {
-        Set<String> keys = changedKeys(values, trial, each -> {
+        return restartKeys(changesOf(values, trial));
+    }
+
+    private Set<String> restartKeys(Differences changes) {
+        Set<String> keys = changes.keys(each -> {
             Set<String> kept = each.readBy(ImportCodec::keepsItsValues);
             return property -> kept.contains(property) || each.isInLibrary(property) || wasUsedEarly(property);
         });
@@ -243,7 +259,7 @@ final class ImportCodec implements ConfigCodec<ImportCodec.Imported> {
         Imported values = applied;
         if (values != null && !created.isEmpty()) {
             keptByLazyBeans.addAll(
-                    changedKeys(values, trial(values), each -> each.readBy(created::contains)::contains));
+                    changesOf(values, trial(values)).keys(each -> each.readBy(created::contains)::contains));
         }
         return Set.copyOf(keptByLazyBeans);
     }
@@ -253,28 +269,39 @@ final class ImportCodec implements ConfigCodec<ImportCodec.Imported> {
     }
 
     /**
-     * Returns the keys of some properties that differ from the initial ones.
+     * The properties in which some values differ from the initial ones.
      *
-     * @param choice chooses the properties by what a trial has found out about them
+     * @param trials the revisions that have those properties, each with its trial
      */
-    private Set<String> changedKeys(
-            Imported values, ImportTrial trial, Function<ImportTrial, Predicate<String>> choice) {
-        Set<String> keys = new HashSet<>();
-        Imported first = initial;
-        if (first != null) {
-            Set<String> changed = moved(first, values, trial);
-            changed.addAll(differences(first.properties(), values.properties()));
-            keys.addAll(values.keysOf(choice.apply(trial), changed));
-            // The revision has removed a property. Only a trial of the initial values finds its readers.
-            if (!trial.has(changed)) {
-                keys.addAll(first.keysOf(choice.apply(trial(first)), changed));
-            }
+    private record Differences(Set<String> properties, List<Map.Entry<Imported, ImportTrial>> trials) {
+
+        /** Returns the keys of the properties that a function chooses by what a trial has found out about them. */
+        Set<String> keys(Function<ImportTrial, Predicate<String>> choice) {
+            Set<String> keys = new HashSet<>();
+            trials.forEach(each -> keys.addAll(each.getKey().keysOf(choice.apply(each.getValue()), properties)));
+            return keys;
         }
-        return keys;
+    }
+
+    private Differences changesOf(Imported values, ImportTrial trial) {
+        Imported first = initial;
+        if (first == null) {
+            return new Differences(Set.of(), List.of());
+        }
+        Set<String> changed = moved(first, values, trial);
+        changed.addAll(differences(first.properties(), values.properties()));
+        // If the revision has removed a property, only a trial of the initial values finds its readers.
+        return new Differences(
+                changed,
+                trial.has(changed)
+                        ? List.of(Map.entry(values, trial))
+                        : List.of(Map.entry(values, trial), Map.entry(first, trial(first))));
     }
 
     ImportTrial trial(Imported values) {
-        return new ImportTrial(location.toString(), values.properties(), environment, uses.all(), unreliable);
+        String source = location.toString();
+        ConfigurableEnvironment decrypted = Ciphers.updatedFor(source, values.properties(), environment);
+        return new ImportTrial(source, values.properties(), decrypted, uses.all(), unreliable);
     }
 
     private static Imported accepted(Imported values, ImportTrial trial) {

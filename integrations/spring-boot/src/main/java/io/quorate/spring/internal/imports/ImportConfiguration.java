@@ -75,7 +75,8 @@ public class ImportConfiguration {
         PropertyUses uses = new PropertyUses(
                 context.getBeanFactory(),
                 constraints.stream().map(Constraints::validator).toList(),
-                refresh.map(updates -> updates::follows));
+                refresh);
+        refresh.ifPresent(updates -> updates.onFound(uses));
         ConfigImports imports = new ConfigImports(context, uses, refresh);
         imports.load(quorate, properties.operationTimeout(), RolloutHealth.checkOf(context));
         guard.reportTo(uses::addResolved);

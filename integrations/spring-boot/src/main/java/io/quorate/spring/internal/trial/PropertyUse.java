@@ -1,7 +1,9 @@
 package io.quorate.spring.internal.trial;
 
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -34,15 +36,17 @@ public interface PropertyUse {
      * @param unchecked each property whose value a check cannot try; the empty name has the same meaning
      * @param inLibrary each property of an object of a library, which may keep a copy of the old value
      * @param maps each property that becomes a map, whose entries Spring binds in the order of their keys
+     * @param objects by the name of a bean with setters, the object that was bound in its place
      */
     record Findings(
             Set<ConfigurationPropertyName> secrets,
             Set<ConfigurationPropertyName> unchecked,
             Set<ConfigurationPropertyName> inLibrary,
-            Set<ConfigurationPropertyName> maps) {
+            Set<ConfigurationPropertyName> maps,
+            Map<String, NewObject> objects) {
 
         public Findings() {
-            this(new HashSet<>(), new HashSet<>(), new HashSet<>(), new HashSet<>());
+            this(new HashSet<>(), new HashSet<>(), new HashSet<>(), new HashSet<>(), new HashMap<>());
         }
     }
 

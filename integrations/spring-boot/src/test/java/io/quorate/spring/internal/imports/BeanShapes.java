@@ -2,13 +2,16 @@ package io.quorate.spring.internal.imports;
 
 import static java.util.Objects.requireNonNullElse;
 
+import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
 import jakarta.validation.constraints.NotBlank;
+import java.net.URI;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,6 +22,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.mybatis.spring.boot.autoconfigure.MybatisAutoConfiguration;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -195,6 +199,56 @@ class BeanShapes {
         }
     }
 
+    /** Its setters derive or add something that no later call of a setter takes back. */
+    static class OneWay {
+        private final Map<String, String> headers = new TreeMap<>(Map.of("accept", "all"));
+        private List<String> audience = new ArrayList<>();
+        private @Nullable String blocked;
+        private @Nullable Pattern compiled;
+        private @Nullable URI uri;
+        private String host = "localhost";
+        private int port = 80;
+
+        void setBlocked(@Nullable String blocked) {
+            this.blocked = blocked;
+            if (blocked != null) {
+                compiled = Pattern.compile(blocked);
+            }
+        }
+
+        Map<String, String> getHeaders() {
+            return headers;
+        }
+
+        void setHeaders(Map<String, String> headers) {
+            this.headers.putAll(headers);
+        }
+
+        /** JHipster's {@code security.oauth2.audience} has such a getter and setter. */
+        List<String> getAudience() {
+            return Collections.unmodifiableList(audience);
+        }
+
+        void setAudience(List<String> audience) {
+            this.audience.addAll(audience);
+        }
+
+        URI getUri() {
+            return URI.create("http://" + host + ":" + port);
+        }
+
+        void setUri(URI uri) {
+            this.uri = uri;
+            host = uri.getHost();
+            port = uri.getPort();
+        }
+
+        @Override
+        public String toString() {
+            return blocked + " " + compiled + " " + headers + " " + audience + " " + uri + " " + host + ":" + port;
+        }
+    }
+
     /** The first matching entry of such a map counts, so their order matters. */
     static class Routes {
         private final Map<String, String> fixed = new LinkedHashMap<>(Map.of("health", "open"));
@@ -303,6 +357,21 @@ class BeanShapes {
         }
     }
 
+    /** Reads a key before Spring binds the bean. */
+    static class InSetEnvironment extends Named implements EnvironmentAware {
+        private String region = "";
+
+        @Override
+        public void setEnvironment(Environment environment) {
+            region = environment.getProperty("info.region", "none");
+        }
+
+        @Override
+        public String toString() {
+            return name + " " + region;
+        }
+    }
+
     static class Derived extends Named {
         String upper = "";
 
@@ -377,6 +446,12 @@ class BeanShapes {
     }
 
     @Bean
+    @ConfigurationProperties("shop.one-way")
+    OneWay oneWay() {
+        return new OneWay();
+    }
+
+    @Bean
     @ConfigurationProperties("shop.routes")
     Routes routes() {
         return new Routes();
@@ -421,6 +496,12 @@ class BeanShapes {
     @ConfigurationProperties("shop.from-aware")
     FromAware fromAware() {
         return new FromAware();
+    }
+
+    @Bean
+    @ConfigurationProperties("shop.in-set-environment")
+    InSetEnvironment inSetEnvironment() {
+        return new InSetEnvironment();
     }
 
     @Bean
@@ -490,6 +571,13 @@ class BeanShapes {
     @ConfigurationProperties("shop.database")
     Database database() {
         return new Database();
+    }
+
+    /** Its {@code setDataSourceProperties} uses {@code putAll}. */
+    @Bean
+    @ConfigurationProperties("shop.library")
+    HikariConfig library() {
+        return new HikariConfig();
     }
 
     @Bean

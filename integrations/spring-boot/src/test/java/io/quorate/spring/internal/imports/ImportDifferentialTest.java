@@ -81,7 +81,8 @@ import org.springframework.util.ClassUtils;
  *   <li>An import skips the classes that a change does not concern, and the beans that could not open again.
  *       {@link ImportRestartTest} checks that.
  *   <li>An import creates the beans of the refresh scope again at once, not at their next use.
- *   <li>A removed key or section has no effect any more, as after a restart. Spring Cloud may keep its values.
+ *   <li>Removing a key or a section undoes its values, within the limits that {@link ImportRestartTest} lists. Spring
+ *       Cloud may keep them.
  *   <li>The {@code EnvironmentChangeEvent} names each changed key of the import, also if another source hides the
  *       change. Its source is not the context. A revision that changes neither a key nor the order of the keys causes
  *       no refresh.
@@ -300,6 +301,7 @@ final class ImportDifferentialTest extends EarlyImportFixture {
 
         publish(second, file);
         assertThat(awaitRevision(2).refusal()).as(input).isEmpty();
+        assertThat(awaitRevision(2).problem()).as(input).isEmpty();
         assertThat(beansAndEvents(shop)).as(input).containsExactlyInAnyOrderEntriesOf(refreshed);
         assertThat(shop.getBean(Refreshed.class).keys)
                 .as(input)

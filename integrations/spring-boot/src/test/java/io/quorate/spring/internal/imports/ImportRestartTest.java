@@ -3,6 +3,7 @@ package io.quorate.spring.internal.imports;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import io.quorate.config.ConfigEntries;
 import io.quorate.config.ConfigPublisher.Status.Instance;
@@ -50,15 +51,21 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
  * have the values of an application that is started on the same text without Quorate, or the status must name one of
  * its keys as needing a restart. A bean that the step does not concern must be neither bound again nor closed.
  *
- * <p>These differences are intended. The guide has the same list.
+ * <p>Each change replaces all beans of the refresh scope. It also binds a class again that has {@code @PostConstruct}
+ * or {@code afterPropertiesSet} but cannot be closed, or that is {@code ApplicationContextAware} or
+ * {@code BeanFactoryAware}.
+ *
+ * <p>A class with setters has these limits. The guide has the same list.
  *
  * <ul>
- *   <li>Each change replaces all beans of the refresh scope.
- *   <li>Each change binds a class again that has {@code @PostConstruct} or {@code afterPropertiesSet} but cannot be
- *       closed, or that is {@code ApplicationContextAware} or {@code BeanFactoryAware}.
- *   <li>A value that the application's code has copied stays, as does a default that {@code @PostConstruct} has filled
- *       in.
+ *   <li>Another thread can see half of a change.
  *   <li>A map without a setter gets a new entry at its end.
+ *   <li>Removing a key can replace an optional nested object, or leave that object in place of null. It can also drop
+ *       the entries that the application has added to a map.
+ *   <li>A value that a setter or {@code @PostConstruct} has derived, collected or filled in can outlast its key.
+ *   <li>A removed key keeps its value if its property has neither a getter nor a field. The status reports a failure.
+ *   <li>A library's class can keep a withdrawn value until a restart. The status names the key until then.
+ *   <li>The check can miss the removal of a required key, unless the bean equals a new object of its class.
  * </ul>
  */
 @Gate
@@ -88,6 +95,13 @@ final class ImportRestartTest extends ImportFixture {
                     "shop.getters.millis 7 8",
                     "shop.getters.pause 7 8",
                     "shop.getters.zone Asia/Tokyo",
+                    "shop.one-way.blocked a+ b+",
+                    "shop.one-way.headers.accept json",
+                    "shop.one-way.headers.trace on off",
+                    "shop.one-way.audience shop shop,guest guest,shop",
+                    "shop.one-way.uri http://other:81 http://localhost:82",
+                    "shop.in-set-environment.name a b",
+                    "shop.library.data-source-properties.debug on off",
                     "shop.routes.sorted.fr salut",
                     "shop.with-bean.name a b",
                     "shop.routes.fixed.admin a b",
@@ -161,6 +175,8 @@ final class ImportRestartTest extends ImportFixture {
             Shape.live("plain", "shop.plain.", "info.limit", "info.region", "shop.getters.connect"),
             Shape.live("outer", "shop.name"),
             Shape.live("getters", "shop.getters."),
+            Shape.live("oneWay", "shop.one-way."),
+            Shape.live("inSetEnvironment", "shop.in-set-environment.", "info.region"),
             Shape.live("routes", "shop.routes.", "info.region"),
             Shape.live(BeanShapes.WithBeanMethod.class.getName(), "shop.with-bean."),
             Shape.live("required", "shop.required."),
@@ -183,6 +199,7 @@ final class ImportRestartTest extends ImportFixture {
             Shape.kept("executor", "shop.executor.", ThreadPoolTaskExecutor.class, pool -> pool.getCorePoolSize()),
             Shape.kept("factory", "shop.factory.", ThreadPoolExecutor.class, pool -> pool.getCorePoolSize()),
             Shape.kept("database", "shop.database.", HikariDataSource.class, pool -> pool.getMaximumPoolSize()),
+            Shape.kept("library", "shop.library.", HikariConfig.class, HikariConfig::getDataSourceProperties),
             Shape.kept(
                     "sqlSessionFactory",
                     "mybatis.",
@@ -259,7 +276,7 @@ final class ImportRestartTest extends ImportFixture {
     /** Returns the keys of a bean's maps in their order. */
     private static List<String> routes(Map<String, String> properties, Shape shape) {
         return properties.keySet().stream()
-                .filter(key -> key.contains(".routes.") && shape.reads(key))
+                .filter(key -> key.matches(".*[.](routes|headers)[.].*") && shape.reads(key))
                 .toList();
     }
 
@@ -275,12 +292,20 @@ final class ImportRestartTest extends ImportFixture {
                             .isFalse();
                 }
                 if (exists(shop, shape) && (shape.follows() || !isNamed)) {
+                    Object wanted = shape.values().apply(restarted.getBean(shape.bean()));
                     assertThat(shape.values().apply(shop.getBean(shape.bean())))
                             .as("%s in %s", shape.bean(), input)
-                            .isEqualTo(shape.values().apply(restarted.getBean(shape.bean())));
+                            .isIn(wanted, shape.bean().equals("plain") ? withLeftOverObject(wanted) : wanted);
                 }
             }
         }
+    }
+
+    /** The optional object can stay with its defaults, once it has had both a key and a value from a placeholder. */
+    private String withLeftOverObject(Object plain) {
+        boolean hadBoth = revisions.stream()
+                .anyMatch(each -> each.containsKey("info.limit") && each.containsKey("shop.plain.optional.name"));
+        return hadBoth ? plain.toString().replaceAll("null$", "none8") : plain.toString();
     }
 
     private static boolean exists(ConfigurableApplicationContext shop, Shape shape) {
