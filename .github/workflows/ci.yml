@@ -58,7 +58,7 @@ jobs:
         if: env.TIER == 'full'
         with:
           node-version: 20
-      # The stage neighbours installs Gradle with micromamba, and the stage kubernetes its control plane and Helm.
+      # The stages neighbours, kubernetes and other-postgres install their programs with micromamba.
       - uses: mamba-org/setup-micromamba@v2
         if: env.TIER == 'full'
         with:

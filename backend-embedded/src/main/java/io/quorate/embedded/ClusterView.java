@@ -29,14 +29,22 @@ final class ClusterView {
     private final MemberOptions config;
     private final MemberMonitor.Known known;
     private final Map<Integer, List<Member>> reports = new HashMap<>();
+    private final Set<Integer> answering;
 
     /**
      * Creates the view.
      *
      * @param own the status of this member with all alerts
      * @param received the last report of each connected member
+     * @param answering the members that this one reaches at a first start, before it has connections
      */
-    ClusterView(MemberOptions config, MemberMonitor.Known known, MemberStatus own, Map<Integer, String> received) {
+    ClusterView(
+            MemberOptions config,
+            MemberMonitor.Known known,
+            MemberStatus own,
+            Map<Integer, String> received,
+            Set<Integer> answering) {
+        this.answering = answering;
         this.config = config;
         this.known = known;
         received.forEach((id, text) ->
@@ -123,7 +131,7 @@ final class ClusterView {
     private Member view(int id, boolean isListedAsVoter) {
         Member state = stateOf(id);
         Optional<String> alert = state.alert();
-        if (isListedAsVoter && !isConnected(id)) {
+        if (isListedAsVoter && !isReached(id)) {
             alert = Optional.of("member " + config.id() + " does not reach the voter " + id
                     + ": start it, or remove it if it will not return");
         }
@@ -139,7 +147,7 @@ final class ClusterView {
     }
 
     private Member stateOf(int id) {
-        return isConnected(id)
+        return isReached(id)
                 ? reported(id, id).orElse(Member.of(name(id), Role.LOOKING))
                 : Member.of(name(id), Role.UNREACHABLE);
     }
@@ -148,6 +156,10 @@ final class ClusterView {
         return reports.getOrDefault(sender, List.of()).stream()
                 .filter(row -> row.name().equals(name(id)))
                 .findFirst();
+    }
+
+    private boolean isReached(int id) {
+        return isConnected(id) || answering.contains(id);
     }
 
     private boolean isConnected(int id) {

@@ -149,6 +149,9 @@ final class MemberMonitor extends MemberHostListener {
     MemberStatus status() {
         MemberStatus present = known.status()
                 .withAlert(AlertKind.CONNECTION, network.get().alert())
+                .withAlert(
+                        AlertKind.NO_LEADER,
+                        network.get().failuresAtStart().map(why -> "member " + config.id() + " " + why))
                 .withAlert(AlertKind.CERTIFICATE, network.get().expiringCertificates())
                 .withAlert(AlertKind.BACKUP, backupAlert.get());
         for (String alert : network.get().memberAlerts()) {
@@ -200,7 +203,8 @@ final class MemberMonitor extends MemberHostListener {
     }
 
     private ClusterView view() {
-        return new ClusterView(config, known, status(), network.get().reports());
+        return new ClusterView(
+                config, known, status(), network.get().reports(), network.get().answeringAtStart());
     }
 
     // ---- beginning
@@ -458,6 +462,10 @@ final class MemberMonitor extends MemberHostListener {
         Set<Integer> unnamed = new TreeSet<>(voters);
         unnamed.removeAll(config.members().keySet());
         List<String> found = new ArrayList<>();
+        if (addresses.identity().current() == ClusterIdentity.NONE && voters.size() > 1) {
+            found.add("member " + config.id() + " has data, but its directory lacks the file identity, so the others"
+                    + " refuse it: stop it, copy that file from another member, and start it again");
+        }
         if (config.pattern().isPresent()) {
             int wanted = config.pattern().get().voters();
             if (voters.size() != wanted || Collections.max(voters) != wanted) {

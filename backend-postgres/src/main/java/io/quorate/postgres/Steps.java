@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  *   queue                key             1 to list the tickets ahead
  * dequeue                ticket
  * read, read keys        key             depth
+ * read names             key             depth; stops at a limit
  * </pre>
  */
 final class Steps {
@@ -53,7 +54,14 @@ final class Steps {
         exchange.writes().forEach(this::add);
         steps.subList(firstWrite, steps.size()).forEach(step -> addLineage(step.key()));
         hasChanges = !steps.isEmpty();
-        exchange.reads().forEach(read -> add(read.needsValues() ? "read" : "read keys", read.range()));
+        exchange.reads().forEach(read -> add(actionOf(read), read.range()));
+    }
+
+    private static String actionOf(Exchange.Read read) {
+        if (read.needsValues()) {
+            return "read";
+        }
+        return read.isBounded() ? "read names" : "read keys";
     }
 
     private void addLineage(String key) {

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.BackendUnavailableException;
 import io.quorate.BackendUnavailableException.Reason;
 import io.quorate.Bytes;
 import io.quorate.Commit;
@@ -99,6 +100,29 @@ final class ZooKeeperLimitsTest {
         session.onState(states::add);
         assertThatThrownBy(() -> fixture.await(create(session, Key.of("again"), 1_200_000)))
                 .isInstanceOf(TooLargeException.class);
+        assertThat(states).as("changes of the connection").isEmpty();
+    }
+
+    @Test
+    void tooManyNamesAreRefusedOnTheSameConnection() {
+        Session session = open(options -> options);
+        List<SessionState> states = new CopyOnWriteArrayList<>();
+        await(create(session, KEY, 0));
+        for (int first = 0; first < Listing.MAX_NAMES; first += 100) {
+            Commit.Builder commit = Commit.builder();
+            IntStream.range(first, first + 100).forEach(each -> commit.create(KEY.child("child-" + each), null));
+            await(session.commit(commit.build()));
+        }
+        session.onState(states::add);
+        assertThat(await(session.list(KEY, Listing.Content.NAMES, Read.LATEST)).keys())
+                .hasSize(Listing.MAX_NAMES);
+
+        await(create(session, KEY.child("one-more"), 0));
+
+        assertThatThrownBy(() -> fixture.await(session.list(KEY, Listing.Content.NAMES, Read.LATEST)))
+                .isInstanceOf(BackendUnavailableException.class)
+                .hasMessageContaining("/entry has too many children");
+        assertThat(await(session.get(OWNED, Read.LATEST))).isPresent();
         assertThat(states).as("changes of the connection").isEmpty();
     }
 

@@ -9,7 +9,6 @@ import io.quorate.SessionClosedException;
 import io.quorate.TooLargeException;
 import io.quorate.internal.Durations;
 import io.quorate.internal.EscapingLogger;
-import io.quorate.internal.QueuedLog;
 import io.quorate.lease.Lease.LossCause;
 import io.quorate.lease.QueueView;
 import io.quorate.lease.TicketLease;
@@ -63,7 +62,7 @@ final class Candidacy {
 
     private final RecipeContext context;
     private final String what;
-    private final boolean isPart;
+    private final TermLog termLog;
     private final WaitQueue queue;
     private final Backoff backoff;
     private final Timer pause;
@@ -94,9 +93,9 @@ final class Candidacy {
             Listener listener) {
         this.context = context;
         this.what = kind + " '" + name + "'";
-        this.isPart = settings.isPart();
+        this.termLog = new TermLog(context, what, settings.isPart());
         WaitQueue.Builder builder = WaitQueue.builder(name, queue)
-                .description(isPart ? "the lease of " + what : "the leadership of '" + name + "'")
+                .description(settings.isPart() ? "the lease of " + what : "the leadership of '" + name + "'")
                 .label(LABEL)
                 .suspensionPolicy(settings.suspensionPolicy());
         settings.address().ifPresent(text -> builder.field(TicketNote.ADDRESS, text));
@@ -185,16 +184,6 @@ final class Candidacy {
             observation.ended(term, cause);
         }
         listener.ended(term, cause);
-    }
-
-    /** The election of a job or a shard is a detail, and an instance can have thousands of them. */
-    private void logTerm(String pattern, long term) {
-        QueuedLog lines = context.shared(QueuedLog.class, QueuedLog::withoutThreads);
-        if (isPart) {
-            lines.debug(log, pattern, what, term);
-        } else {
-            lines.info(log, pattern, what, term);
-        }
     }
 
     private void failed(Attempt attempt, QuorateException failure) {
@@ -292,15 +281,13 @@ final class Candidacy {
 
         @Override
         public void granted(long term, int others) {
-            logTerm("This instance leads the {} in term {}", term);
+            termLog.begun(term);
         }
 
         @Override
         public void ended(long term, LossCause cause) {
-            // The lease itself warns of the other causes. A closing client may end its log before the next callback.
-            if (cause == LossCause.RELEASED || cause == LossCause.SESSION_CLOSED) {
-                logTerm("This instance no longer leads the {}; it has given up term {}", term);
-            }
+            // A closing client may end its log before the next callback.
+            termLog.ended(term, cause == LossCause.RELEASED || cause == LossCause.SESSION_CLOSED);
             serialExecutor.execute(() -> Candidacy.this.ended(this, term, cause));
         }
     }

@@ -103,6 +103,7 @@ public interface Session extends AutoCloseable {
 
     /**
      * Reads the direct children of a key, in creation order, together with whether the key exists.
+     * {@link Listing.Content#NAMES} needs no order.
      *
      * <p>The listing is one state of the parent's children. Values that are asked for may each be as of a slightly
      * later revision; a child that was deleted in between is left out. Use {@link #snapshot} for one state of

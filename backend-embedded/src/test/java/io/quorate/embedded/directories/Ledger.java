@@ -41,6 +41,15 @@ final class Ledger {
         }
     }
 
+    long value() {
+        return value;
+    }
+
+    /** Notes that the operator returns to the data of another cluster. */
+    void expect(long lastWrite) {
+        value = lastWrite;
+    }
+
     void backUp(Backend backend) throws IOException, InterruptedException {
         try (backend;
                 Quorate client = open(backend)) {

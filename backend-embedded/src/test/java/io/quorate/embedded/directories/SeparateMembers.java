@@ -8,6 +8,7 @@ import io.quorate.BackendUnavailableException;
 import io.quorate.Bytes;
 import io.quorate.embedded.AlertKind;
 import io.quorate.embedded.ClusterRecovery;
+import io.quorate.embedded.DataDirectoryException;
 import io.quorate.embedded.EnsembleMember;
 import io.quorate.embedded.MemberOptions;
 import io.quorate.embedded.MemberSecurity;
@@ -29,6 +30,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
@@ -41,6 +43,8 @@ final class SeparateMembers implements AutoCloseable {
 
     static final Duration ELECTION_TIMEOUT = Duration.ofMillis(400);
     static final int MOST_MEMBERS = 5;
+
+    private static final int MAX_REFUSALS = 3;
 
     /**
      * The machine of a member.
@@ -184,7 +188,80 @@ final class SeparateMembers implements AutoCloseable {
         return lost;
     }
 
+    // ---- missing and damaged files
+
+    /** Harms the directory of a member, and then follows each refusal and each alert of that member. */
+    void repair(int id, FileAdvice.Damage damage) throws IOException, InterruptedException {
+        stop(id);
+        Optional<Path> other = members().stream()
+                .filter(each -> each != id)
+                .map(each -> machine(each).directory())
+                .findFirst();
+        FileAdvice advice = new FileAdvice(machine(id).directory(), other);
+        damage.applyTo(machine(id).directory(), id);
+        for (int refusals = 0; ; refusals++) {
+            Optional<String> complaint = startAndAwaitVote(id);
+            if (complaint.isEmpty()) {
+                break;
+            }
+            assertThat(refusals)
+                    .as("the way out of %s has failed: %s", damage, complaint)
+                    .isLessThan(MAX_REFUSALS);
+            stop(id);
+            advice.follow(complaint.get());
+        }
+        check();
+    }
+
+    /** Returns what a member says if it cannot take part. */
+    private Optional<String> startAndAwaitVote(int id) {
+        try {
+            start(machine(id), false);
+        } catch (DataDirectoryException | BackendUnavailableException refusal) {
+            return Optional.of(String.valueOf(refusal.getMessage()));
+        }
+        Supplier<Optional<String>> complaint = () -> member(id)
+                .status()
+                .failure()
+                .or(() -> member(id).status().alert().filter(alert -> alert.contains("the file identity")));
+        await(() ->
+                complaint.get().isPresent() || asksForItsFile(id) || member(id).isReady());
+        return complaint.get();
+    }
+
     // ---- old machines return
+
+    /**
+     * Starts a lost cluster of one voter as member 3 beside the new cluster, and then gives up the old one. Both serve,
+     * so the alert must be urgent. It must end when the old machine stops.
+     */
+    void bringBackBesideMember1(Machine old) throws InterruptedException {
+        stop(old.id());
+        start(old, false);
+        assertThat(member(old.id()).awaitServing(LIMIT)).isTrue();
+        stop(1);
+        start(machine(1), false);
+        await(() -> member(1).status().alerts().toString().contains("TWO CLUSTERS"));
+
+        stop(old.id());
+        members.remove(old.id());
+        member(1).removeMember(old.id(), LIMIT);
+        await(() -> running.values().stream()
+                .allMatch(each -> each.status().alerts().isEmpty()));
+        check();
+    }
+
+    /** Gives up the present cluster, because one machine of a lost cluster has the wanted data. */
+    void returnTo(Machine old, long value) throws InterruptedException {
+        close();
+        members.put(old.id(), old);
+        ledger.expect(value);
+        recoverFrom(old.id(), true);
+    }
+
+    long lastWrite() {
+        return ledger.value();
+    }
 
     /** Starts machines from before a recovery. They must halt, and say what to do. The survivor keeps running. */
     void bringBackOutdated(List<Machine> machines) throws InterruptedException {

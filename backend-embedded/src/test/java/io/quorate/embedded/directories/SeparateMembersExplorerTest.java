@@ -1,5 +1,6 @@
 package io.quorate.embedded.directories;
 
+import io.quorate.embedded.directories.FileAdvice.Damage;
 import io.quorate.embedded.directories.SeparateMembers.Machine;
 import io.quorate.support.Full;
 import io.quorate.support.Gate;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Plays sequences of what operators do to members on separate machines. No acknowledged write may vanish unless a
@@ -28,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class SeparateMembersExplorerTest {
 
     private static final int STEPS = 6;
+    private static final List<Damage> DAMAGES = List.of(Damage.values());
 
     private final Random random = new Random(1);
 
@@ -52,11 +55,12 @@ final class SeparateMembersExplorerTest {
         for (int step = 0; step < STEPS; step++) {
             List<Integer> members = operator.members().stream().sorted().toList();
             int id = members.get(procedures.nextInt(members.size()));
-            switch (procedures.nextInt(7)) {
+            switch (procedures.nextInt(8)) {
                 case 0 -> operator.restartAll();
                 case 1 -> replace(id, members.size());
                 case 2 -> operator.bringBackOutdated(operator.recoverFrom(id, procedures.nextBoolean()));
                 case 3 -> rebuild(id);
+                case 4 -> operator.repair(id, DAMAGES.get(procedures.nextInt(DAMAGES.size())));
                 default -> {
                     if (members.size() > procedures.nextInt(2, SeparateMembers.MOST_MEMBERS)) {
                         operator.removeMember(id);
@@ -100,6 +104,36 @@ final class SeparateMembersExplorerTest {
         operator.recoverFrom(3, true);
 
         rebuild(3);
+    }
+
+    @Test
+    void alertOfTwoClustersEndsWithTheOldMachine() throws IOException, InterruptedException {
+        operator.begin(3, 0);
+        operator.recoverFrom(3, false);
+
+        operator.bringBackBesideMember1(operator.rebuildFromABackup().get(0));
+    }
+
+    @Test
+    void oneOldMachineWithTheWantedDataReplacesTheNewCluster() throws IOException, InterruptedException {
+        operator.begin(3, 0);
+        // Each of the three members checks the data with one more write before the machines are lost.
+        long wanted = operator.lastWrite() + 3;
+
+        operator.returnTo(operator.rebuildFromABackup().get(1), wanted);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void adviceAboutEachMissingOrDamagedFileWorks(int size) throws IOException, InterruptedException {
+        operator.begin(size, 0);
+        int id = Math.min(2, size);
+        for (int recoveries = 0; recoveries < 2; recoveries++) {
+            for (Damage damage : Damage.values()) {
+                operator.repair(id, damage);
+            }
+            operator.recoverFrom(1, true);
+        }
     }
 
     @Test

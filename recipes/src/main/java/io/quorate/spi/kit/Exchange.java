@@ -8,6 +8,7 @@ import io.quorate.Entry;
 import io.quorate.ForAuthors;
 import io.quorate.Key;
 import io.quorate.internal.Printable;
+import io.quorate.spi.Listing;
 import io.quorate.spi.Session;
 import io.quorate.spi.TicketName;
 import java.util.List;
@@ -60,8 +61,15 @@ public record Exchange(
      * A read of the entries in a range.
      *
      * @param needsValues if not, the store may leave the values out
+     * @param isBounded if so, the store may stop once it has found more than {@link Listing#MAX_NAMES} children
      */
-    public record Read(KeyRange range, boolean needsValues) {}
+    public record Read(KeyRange range, boolean needsValues, boolean isBounded) {
+
+        /** Creates a read of all entries in the range. */
+        public Read(KeyRange range, boolean needsValues) {
+            this(range, needsValues, false);
+        }
+    }
 
     /** A change of the store. */
     public sealed interface Write {

@@ -176,33 +176,29 @@ final class ExchangeSession implements Session {
     @Override
     public CompletableFuture<Optional<Entry>> get(Key key, Read mode) {
         arguments.checkGet(key);
-        return read(key, KeyRange.Depth.ENTRY, true, all -> all.entry(key));
+        return read(key, KeyRange.Depth.ENTRY, Listing.Content.ENTRIES, all -> all.entry(key));
     }
 
     @Override
     public CompletableFuture<Listing> list(Key parent, Listing.Content content, Read mode) {
         arguments.checkKey(parent);
-        return read(
-                parent,
-                KeyRange.Depth.CHILDREN,
-                content == Listing.Content.ENTRIES,
-                all -> Replies.ofList(parent, content, all.entries()));
+        return read(parent, KeyRange.Depth.CHILDREN, content, all -> Replies.ofList(parent, content, all.entries()));
     }
 
     @Override
     public CompletableFuture<Snapshot> snapshot(Key prefix) {
         arguments.checkKey(prefix);
-        return read(prefix, KeyRange.Depth.SUBTREE, true, all -> all);
+        return read(prefix, KeyRange.Depth.SUBTREE, Listing.Content.ENTRIES, all -> all);
     }
 
     private <T> CompletableFuture<T> read(
-            Key key, KeyRange.Depth depth, boolean needsValues, Function<Snapshot, T> toResult) {
+            Key key, KeyRange.Depth depth, Listing.Content content, Function<Snapshot, T> toResult) {
         OperationFuture<T> future = newFuture();
         KeyRange range = new KeyRange(namespace.absolute(key), depth);
         return submit(
                 future,
                 new Backlog.Reading(
-                        new Exchange.Read(range, needsValues),
+                        new Exchange.Read(range, content == Listing.Content.ENTRIES, content == Listing.Content.NAMES),
                         future,
                         (entries, revision) -> settle(
                                 future,

@@ -87,6 +87,9 @@ final class Replies {
                 .filter(entry -> !entry.key().equals(parent))
                 .sorted(Comparator.comparingLong(Entry::createRevision))
                 .toList();
+        if (content == Listing.Content.NAMES && children.size() > Listing.MAX_NAMES) {
+            throw Listing.tooManyNames(parent);
+        }
         return new Listing(
                 parent,
                 // Whether the parent exists: the root always does, any other one if its entry was filtered out.

@@ -3,6 +3,7 @@ package io.quorate.recipes;
 import io.quorate.recipes.testing.AuditContract;
 import io.quorate.recipes.testing.CallbackExecutorContract;
 import io.quorate.recipes.testing.CatalogContract;
+import io.quorate.recipes.testing.ChildrenContract;
 import io.quorate.recipes.testing.EntryWatcherContract;
 import io.quorate.recipes.testing.FinishedLeaseContract;
 import io.quorate.recipes.testing.FirstUseContract;
@@ -29,6 +30,9 @@ final class ModelRecipesContractTest {
 
     @Nested
     final class EntryWatcherSuite extends EntryWatcherContract implements OnModel {}
+
+    @Nested
+    final class ChildrenSuite extends ChildrenContract implements OnModel {}
 
     @Nested
     final class FinishedLeaseSuite extends FinishedLeaseContract implements OnModel {}

@@ -25,7 +25,9 @@ import org.apache.zookeeper.OpResult;
  * Lists the children of a key.
  *
  * <p>Tickets are the sequential nodes of a queue. Their names determine their order, so that listing the keys of a
- * queue takes one round trip. Other children are sorted by the zxid that created them, which takes a second one.
+ * queue takes one round trip. Other children are sorted by the zxid that created them, which takes a second one. That
+ * one also transfers their values. A listing of names needs no order, and first asks for the number of children,
+ * because the client closes its connection at a reply that is too large.
  *
  * <p>{@link ReadOperation} calls {@link #request} for each attempt, on the event loop. Its {@code counts()} returns
  * false after it has failed or repeated the read. The result completes only after the session's watches have delivered
@@ -60,6 +62,20 @@ public final class ListOperation extends ReadOperation<Listing> {
     @Override
     void request() {
         int current = ++sequence;
+        if (content != Listing.Content.NAMES) {
+            requestChildren(current);
+            return;
+        }
+        context.requests().countChildren(this, path, count -> {
+            if (current == sequence && count <= Listing.MAX_NAMES) {
+                requestChildren(current);
+            } else if (current == sequence && counts()) {
+                fail(Listing.tooManyNames(parent));
+            }
+        });
+    }
+
+    private void requestChildren(int current) {
         context.requests().multi(this, List.of(Op.getChildren(path)), (code, results) -> {
             if (current == sequence && counts()) {
                 listed(Replies.outcome(code, results), results);
@@ -74,7 +90,10 @@ public final class ListOperation extends ReadOperation<Listing> {
             return;
         }
         if (code != Code.OK) {
-            fail(Replies.failure(code, "listing " + parent));
+            // A server can have its own limit for the size of a reply.
+            boolean isTooLarge =
+                    content == Listing.Content.NAMES && (code == Code.BADARGUMENTS || code == Code.MARSHALLINGERROR);
+            fail(isTooLarge ? Listing.tooManyNames(parent) : Replies.failure(code, "listing " + parent));
             return;
         }
         exists = true;
@@ -87,7 +106,11 @@ public final class ListOperation extends ReadOperation<Listing> {
         }
         List<Key> keys = new ArrayList<>();
         names.forEach(name -> context.paths().childKey(parent, name).ifPresent(keys::add));
-        readEntries(keys);
+        if (content == Listing.Content.NAMES) {
+            settle(keys, List.of());
+        } else {
+            readEntries(keys);
+        }
     }
 
     private void readEntries(List<Key> keys) {

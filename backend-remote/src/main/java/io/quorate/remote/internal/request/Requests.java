@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.apache.zookeeper.AddWatchMode;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
@@ -147,6 +148,18 @@ public final class Requests {
      */
     void setData(PendingOperation op, String path, byte[] data, BiConsumer<Code, Stat> reply) {
         zooKeeper.setData(path, data, -1, callback(op, answer -> reply.accept(answer.code(), answer.stat())), null);
+    }
+
+    /** Reads the number of a node's children; 0 if the node is missing or the server refuses. */
+    public void countChildren(PendingOperation op, String path, IntConsumer reply) {
+        zooKeeper.exists(
+                path,
+                false,
+                callback(
+                        op,
+                        answer -> reply.accept(
+                                answer.code() == Code.OK ? answer.stat().getNumChildren() : 0)),
+                null);
     }
 
     /** Reads a node and, if it exists, leaves a watch for its next event. */

@@ -2,13 +2,16 @@ package io.quorate.samples.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.leader.Candidate;
 import io.quorate.lease.LockLease;
 import io.quorate.support.Gate;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -21,7 +24,10 @@ import org.apache.curator.framework.recipes.leader.LeaderLatch;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 import org.apache.curator.retry.RetryNTimes;
 import org.apache.curator.test.TestingServer;
+import org.apache.zookeeper.ZooDefs.Perms;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.data.ACL;
+import org.apache.zookeeper.data.Id;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -66,6 +72,36 @@ final class MigrationTest {
     private Quorate quorate() throws InterruptedException {
         return closeLater(
                 Quorate.open("zookeeper://" + server.getConnectString() + "/shop-quorate?connectionTimeout=60s"));
+    }
+
+    @Test
+    void recursionDeletesATreeAndNothingBesideIt() throws Exception {
+        CuratorFramework curator = curator();
+        Quorate quorate = quorate();
+        for (String path : List.of("/orders/eu/1", "/orders/eu/2", "/orders/us", "/ordered")) {
+            curator.create().creatingParentsIfNeeded().forPath("/shop-quorate" + path);
+        }
+
+        DeleteTree.deleteTree(quorate, Key.of("/orders"));
+
+        assertThat(curator.getChildren().forPath("/shop-quorate"))
+                .contains("ordered")
+                .doesNotContain("orders");
+    }
+
+    /** Curator's client may read the names of children whose values are closed to it. */
+    @Test
+    void childrenAreThoseThatCuratorLists() throws Exception {
+        CuratorFramework curator = curator();
+        Quorate quorate = quorate();
+        curator.create().creatingParentsIfNeeded().forPath("/shop-quorate/orders/open");
+        curator.create()
+                .withACL(Collections.singletonList(new ACL(Perms.WRITE, new Id("world", "anyone"))))
+                .forPath("/shop-quorate/orders/closed");
+
+        assertThat(quorate.children(Key.of("/orders")))
+                .extracting(Key::name)
+                .containsExactlyInAnyOrderElementsOf(curator.getChildren().forPath("/shop-quorate/orders"));
     }
 
     private DualLatch dualLatch(CuratorFramework curator) throws Exception {

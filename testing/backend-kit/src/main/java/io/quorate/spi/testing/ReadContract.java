@@ -215,6 +215,17 @@ interface ReadContract extends ContractWorld {
     }
 
     @Test
+    default void listingOfNamesHasTheKeysInAnyOrder() {
+        Session session = open();
+        create(session, PARENT.child("z"), "x");
+        create(session, A.child("grandchild"), "x");
+        Listing listing = await(session.list(PARENT, Listing.Content.NAMES, Read.LATEST));
+        assertThat(listing.parentExists()).isTrue();
+        assertThat(listing.keys()).containsExactlyInAnyOrder(A, PARENT.child("z"));
+        assertThat(listing.entries()).isEmpty();
+    }
+
+    @Test
     default void rootIsListedAndAlwaysExists() {
         Session session = open();
         assertThat(await(session.list(Key.ROOT, Listing.Content.KEYS, Read.LATEST))

@@ -7,6 +7,7 @@ import io.quorate.breaker.CircuitBreaker;
 import io.quorate.breaker.CircuitBreaker.ManualOverride;
 import io.quorate.job.Schedule;
 import io.quorate.job.ScheduledJob;
+import io.quorate.leader.LeaderElection;
 import io.quorate.leader.LeaderLatch;
 import io.quorate.lease.LockLease;
 import io.quorate.lock.DistributedLock;
@@ -22,9 +23,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** Checks the log of a process from an operator's point of view. */
 @Gate
@@ -45,6 +48,19 @@ final class LoggedLinesTest {
                         "WARN Lost locks [ana, ben] under token N: the backend did not confirm the session in time",
                         "WARN Lost the leadership of 'billing' under token N:"
                                 + " the backend did not confirm the session in time");
+    }
+
+    @Test
+    void shortTermsWriteFewLinesAndALongOneGetsBoth() throws IOException {
+        String begun = "INFO This instance leads the leader election 'poller' in term N";
+        String ended = "INFO This instance no longer leads the leader election 'poller'; it has given up term N";
+
+        List<String> lines = logOf(Poller.class, "io\\.quorate\\.(leader|testing)");
+
+        int mark = lines.indexOf("INFO The long term is about to end");
+        // Four terms in each of two minutes.
+        assertThat(lines.subList(0, mark - 1)).hasSize(16).containsOnly(begun, ended);
+        assertThat(lines.subList(mark - 1, lines.size())).containsExactly(begun, lines.get(mark), ended);
     }
 
     @Test
@@ -138,6 +154,37 @@ final class LoggedLinesTest {
                 ScheduledJob job = quorate.startJob("report", Schedule.every(Duration.ofHours(1)), run -> {});
                 ensemble.clock().advance(Duration.ofHours(1));
                 job.close();
+            }
+        }
+    }
+
+    /** Has terms of 20 milliseconds for 90 seconds, and then one of 3 seconds among further short ones. */
+    static final class Poller {
+
+        private Poller() {}
+
+        public static void main(String[] args) {
+            try (VirtualEnsemble ensemble = VirtualEnsemble.start(1)) {
+                Quorate quorate = ensemble.client("shop").quorate();
+                AtomicBoolean isNextLong = new AtomicBoolean();
+                LeaderElection election = LeaderElection.builder("poller")
+                        .asyncTask(term -> {
+                            CompletableFuture<Void> end = new CompletableFuture<>();
+                            boolean isLong = isNextLong.getAndSet(false);
+                            quorate.context().schedule(Duration.ofMillis(isLong ? 3_000 : 20), () -> {
+                                if (isLong) {
+                                    LoggerFactory.getLogger(Poller.class).info("The long term is about to end");
+                                }
+                                end.complete(null);
+                            });
+                            return end;
+                        })
+                        .build(quorate);
+                election.start();
+                ensemble.clock().advance(Duration.ofSeconds(90));
+                isNextLong.set(true);
+                ensemble.clock().advance(Duration.ofSeconds(10));
+                election.close();
             }
         }
     }

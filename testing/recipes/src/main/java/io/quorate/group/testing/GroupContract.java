@@ -9,6 +9,7 @@ import io.quorate.Commit;
 import io.quorate.CommitFailedException;
 import io.quorate.Key;
 import io.quorate.Quorate;
+import io.quorate.TimeoutExceededException;
 import io.quorate.TooLargeException;
 import io.quorate.Watcher;
 import io.quorate.group.GroupMember;
@@ -19,6 +20,7 @@ import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.testing.FaultKind;
 import io.quorate.testing.RecipeContract;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -99,6 +101,34 @@ public abstract class GroupContract extends RecipeContract {
 
         GroupSnapshot first = await(client.watchGroup(NAME).awaitAsync(any -> true));
         assertThat(first.members()).extracting(GroupMember::data).containsExactly(Bytes.utf8("ready"));
+    }
+
+    @Test
+    void lookUpAfterAwaitFindsTheMember() throws InterruptedException {
+        Quorate other = open("other");
+        Membership member = open("a").joinGroup(NAME, Bytes.utf8("ready"));
+
+        member.await(Duration.ofMinutes(1));
+
+        GroupSnapshot first = await(other.watchGroup(NAME).awaitAsync(any -> true));
+        assertThat(first.members()).extracting(GroupMember::data).containsExactly(Bytes.utf8("ready"));
+    }
+
+    @Test
+    void awaitTimesOutWhileTheMemberKeepsTrying() throws InterruptedException {
+        fixture().require(FaultKind.CUT);
+        Quorate client = open("a");
+        Session session = session(client);
+        fixture().cut(session);
+        Membership member = client.joinGroup(NAME, Bytes.EMPTY);
+
+        assertThatThrownBy(() -> member.await(Duration.ofMillis(20)))
+                .isInstanceOf(TimeoutExceededException.class)
+                .hasMessageContaining("joining '" + NAME + "'");
+
+        fixture().restore(session);
+        member.await(Duration.ofMinutes(1));
+        assertThat(member.joined()).isPresent();
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.quorate.queue.testing.TaskQueueContract;
 import io.quorate.recipes.testing.AuditContract;
 import io.quorate.recipes.testing.CallbackExecutorContract;
 import io.quorate.recipes.testing.CatalogContract;
+import io.quorate.recipes.testing.ChildrenContract;
 import io.quorate.recipes.testing.EntryWatcherContract;
 import io.quorate.recipes.testing.FinishedLeaseContract;
 import io.quorate.recipes.testing.FirstUseContract;
@@ -84,6 +85,9 @@ public abstract class OtherRecipes implements BackendFixture.Factory {
 
     @Nested
     final class EntryWatcherSuite extends EntryWatcherContract implements InSuite {}
+
+    @Nested
+    final class ChildrenSuite extends ChildrenContract implements InSuite {}
 
     @Nested
     final class FinishedLeaseSuite extends FinishedLeaseContract implements InSuite {}

@@ -22,6 +22,9 @@ final class ConnectionFailures {
     private final Map<Integer, String> misconfigurations = new ConcurrentSkipListMap<>();
     private final Map<Integer, String> failures = new ConcurrentSkipListMap<>();
 
+    /** The members at whose address another cluster has answered since the last connection, each with that mistake. */
+    private final Map<Integer, String> otherClusters = new ConcurrentHashMap<>();
+
     /** Counts the refusals by members that are connected to another process with this member's id. */
     final AtomicLong refusedAsTwin = new AtomicLong();
 
@@ -41,8 +44,28 @@ final class ConnectionFailures {
         misconfigurations.put(member, what);
     }
 
+    /** Stores the mistake that another cluster answers at a member's address. It lasts only while that one answers. */
+    void isOfOtherCluster(int member, String what) {
+        otherClusters.put(member, what);
+        obstructs(member, what);
+    }
+
+    /** Called when no other cluster has answered at a member's address. */
+    void isNotOfOtherCluster(int member) {
+        String what = otherClusters.get(member);
+        if (what != null) {
+            misconfigurations.remove(member, what);
+        }
+    }
+
+    /** Returns the members at whose address another cluster has answered since the last connection. */
+    Set<Integer> withOtherCluster() {
+        return Set.copyOf(otherClusters.keySet());
+    }
+
     /** Stores a failure that may end without a correction. */
     void hasFailed(int member, String what) {
+        isNotOfOtherCluster(member);
         failures.put(member, what);
     }
 
@@ -54,6 +77,7 @@ final class ConnectionFailures {
 
     /** Called when a connection to a member is possible. */
     void isCleared(int member) {
+        otherClusters.remove(member);
         misconfigurations.remove(member);
         failures.remove(member);
     }

@@ -162,7 +162,11 @@ final class Dialer {
             reasons.isAway(member, address + ": it does not know this observer yet");
         } else if (refusal != null || e instanceof FrameException || e instanceof SSLException) {
             String why = reason(e);
-            reasons.obstructs(member, why);
+            if (refusal == Refusal.IDENTITY) {
+                reasons.isOfOtherCluster(member, why);
+            } else {
+                reasons.obstructs(member, why);
+            }
             if (reasons.isNew(member, "connecting " + ConnectionFailures.kind(e))) {
                 log.warn("member {} cannot connect to member {} at {}: {}", settings.member(), member, address, why);
                 return;
@@ -287,16 +291,16 @@ final class Dialer {
         }
     }
 
-    /** Probes a member, and logs a failure. Returns {@link BootstrapStatus#UNKNOWN} after a failure. */
-    BootstrapStatus ask(int member) {
+    /** Probes a member, and logs a failure. The result is empty after a failure. */
+    Optional<BootstrapStatus> ask(int member) {
         try {
-            return probe(member).bootstrapStatus();
+            return Optional.of(probe(member).bootstrapStatus());
         } catch (IOException e) {
             report(member, addressOf(member), e);
         } catch (RuntimeException | Error e) {
             log.error("member {} could not ask member {} and will try again", settings.member(), member, e);
         }
-        return BootstrapStatus.UNKNOWN;
+        return Optional.empty();
     }
 
     private PeerAddress addressOf(int member) {

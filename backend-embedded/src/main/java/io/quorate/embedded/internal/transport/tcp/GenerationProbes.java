@@ -36,7 +36,9 @@ final class GenerationProbes {
                     } catch (IOException e) {
                         if (e instanceof RefusedException refused && refused.refusal() == Refusal.IDENTITY) {
                             // A member with a small id makes no other call, and the others may never call it.
-                            network.reasons.obstructs(member, String.valueOf(e.getMessage()));
+                            network.reasons.isOfOtherCluster(member, String.valueOf(e.getMessage()));
+                        } else {
+                            network.reasons.isNotOfOtherCluster(member);
                         }
                         log.debug("member {} did not say whether the cluster was recovered", member, e);
                     } finally {

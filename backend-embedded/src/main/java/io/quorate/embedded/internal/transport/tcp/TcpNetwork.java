@@ -78,6 +78,7 @@ public final class TcpNetwork implements Network, Closeable {
     private final AtomicReference<@Nullable List<Integer>> askedAtStart = new AtomicReference<>();
 
     private long lastSweep;
+    private long lastRecheck;
     private int sweepMillis = SWEEP_MILLIS;
     /** Set while this member decides whether to begin a new cluster. */
     private volatile @Nullable ClusterStart start;
@@ -111,6 +112,7 @@ public final class TcpNetwork implements Network, Closeable {
         this.certificateExpiry = new CertificateExpiryAlert(settings, this);
         this.names = new NameLookups(settings, threads, rate);
         this.lastSweep = settings.now();
+        this.lastRecheck = lastSweep;
         this.lastWarning = new AtomicLong(settings.now() - TimeUnit.DAYS.toNanos(1));
     }
 
@@ -171,6 +173,18 @@ public final class TcpNetwork implements Network, Closeable {
                 : Stream.of(others, ofOtherClusters.alert(any -> true), addressProbes.alert())
                         .flatMap(Optional::stream)
                         .toList();
+    }
+
+    /** Returns the members that answer while this one decides whether to begin a new cluster. */
+    public Set<Integer> answeringAtStart() {
+        ClusterStart deciding = start;
+        return deciding == null ? Set.of() : deciding.answering();
+    }
+
+    /** Returns the failures of connections that keep this member from beginning a new cluster. */
+    public Optional<String> failuresAtStart() {
+        ClusterStart deciding = start;
+        return deciding == null ? Optional.empty() : deciding.lastingFailures();
     }
 
     boolean isClosed() {
@@ -277,11 +291,24 @@ public final class TcpNetwork implements Network, Closeable {
             startDialling();
             GenerationProbes.start(this, settings.members().generation().takeClaimants());
             long now = settings.now();
+            recheckOtherClusters(now);
             names.startIfDue(now);
             addressProbes.startIfDue(now);
             certificateExpiry.startIfDue(now);
         } catch (RuntimeException | Error e) {
             onAcceptFailure(e);
+        }
+    }
+
+    /** Asks again where another cluster has answered, so that its alert ends. Smaller ids are dialled in any case. */
+    private void recheckOtherClusters(long now) {
+        if (now - lastRecheck >= settings.silence().toNanos() && threads.count("generation") == 0) {
+            lastRecheck = now;
+            GenerationProbes.start(
+                    this,
+                    reasons.withOtherCluster().stream()
+                            .filter(member -> member > settings.member())
+                            .toList());
         }
     }
 

@@ -299,6 +299,10 @@ final class InterruptTableTest {
                 // This order catches its InterruptedException, so the batch would not stop without Quorate either.
                 return ORDERS;
             }
+            if (call == Call.LOCK_RUN && end == End.EXPIRY && task != Task.CLUSTER_SCHEDULED) {
+                // Each of the two interrupts comes from its own callback, and the inner lock's may run first.
+                return 2;
+            }
             // A socket does not notice the interrupt, and unlock() reports its own loss. The next order then gets it.
             // In an outage, the interrupt comes before the loss, so the lease can end just as Spring commits.
             return wait == Wait.SOCKET || call == Call.JAVA_LOCK || end == End.OUTAGE ? 2 : 1;
