@@ -462,9 +462,10 @@ final class MemberMonitor extends MemberHostListener {
         Set<Integer> unnamed = new TreeSet<>(voters);
         unnamed.removeAll(config.members().keySet());
         List<String> found = new ArrayList<>();
-        if (addresses.identity().current() == ClusterIdentity.NONE && voters.size() > 1) {
+        if (voters.size() > 1 && isRefusedForItsMissingIdentity()) {
             found.add("member " + config.id() + " has data, but its directory lacks the file identity, so the others"
-                    + " refuse it: stop it, copy that file from another member, and start it again");
+                    + " refuse it. If this data is from their cluster, stop this member, copy that file from another"
+                    + " member, and start it again");
         }
         if (config.pattern().isPresent()) {
             int wanted = config.pattern().get().voters();
@@ -485,6 +486,14 @@ final class MemberMonitor extends MemberHostListener {
                     + ": add them to its configuration, and restart it");
         }
         return found;
+    }
+
+    private boolean isRefusedForItsMissingIdentity() {
+        long identity = addresses.identity().current();
+        return identity == ClusterIdentity.NONE
+                || (identity == ClusterIdentity.UNRECORDED
+                        && !serving
+                        && network.get().hasMetOtherCluster());
     }
 
     private void publish(Member member) {

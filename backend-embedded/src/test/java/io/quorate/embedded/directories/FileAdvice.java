@@ -22,6 +22,7 @@ final class FileAdvice {
         EMPTY_IDENTITY,
         EMPTY_GENERATION,
         MISSING_ENSEMBLE,
+        MISSING_IDENTITY,
 
         /** The operator has moved only {@code member-N} to a new disk. */
         ONLY_THE_LOG_IS_MOVED,
@@ -35,6 +36,7 @@ final class FileAdvice {
                 case EMPTY_IDENTITY -> Files.writeString(directory.resolve("identity"), "");
                 case EMPTY_GENERATION -> Files.writeString(directory.resolve("generation"), "");
                 case MISSING_ENSEMBLE -> Files.delete(directory.resolve("ensemble"));
+                case MISSING_IDENTITY -> Files.deleteIfExists(directory.resolve("identity"));
                 case ONLY_THE_LOG_IS_MOVED -> keepOnly(directory, List.of("member-" + id));
                 case LOG_AND_ENSEMBLE_ARE_MOVED -> keepOnly(directory, List.of("member-" + id, "ensemble"));
             }

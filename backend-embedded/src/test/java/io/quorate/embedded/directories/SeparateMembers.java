@@ -162,7 +162,10 @@ final class SeparateMembers implements AutoCloseable {
         await(() -> member(survivor).isReady());
         for (Machine each : lost) {
             if (othersRejoin) {
-                startEmpty(each.id(), each.file());
+                // An empty member learns of the survivor only from its file.
+                Set<Integer> file = new TreeSet<>(each.file());
+                file.add(survivor);
+                startEmpty(each.id(), file);
             } else {
                 members.remove(each.id());
                 member(survivor).removeMember(each.id(), LIMIT);

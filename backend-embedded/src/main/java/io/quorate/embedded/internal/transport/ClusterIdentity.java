@@ -18,6 +18,9 @@ public final class ClusterIdentity {
     /** The identity of a member that has none yet, and of an operator's command. */
     public static final long NONE = 0;
 
+    /** The identity of all directories that were used without the file for it. No random one equals it. */
+    public static final long UNRECORDED = 1;
+
     private final ClusterGeneration generation = new ClusterGeneration();
     private volatile long current = NONE;
     private volatile boolean serves;

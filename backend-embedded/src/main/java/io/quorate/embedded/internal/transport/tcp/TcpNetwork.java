@@ -187,6 +187,11 @@ public final class TcpNetwork implements Network, Closeable {
         return deciding == null ? Optional.empty() : deciding.lastingFailures();
     }
 
+    /** Returns whether a process with another identity has answered at the address of a member. */
+    public boolean hasMetOtherCluster() {
+        return !reasons.withOtherCluster().isEmpty();
+    }
+
     boolean isClosed() {
         return closed;
     }
