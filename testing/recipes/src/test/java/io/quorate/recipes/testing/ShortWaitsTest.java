@@ -11,6 +11,7 @@ import io.quorate.Watcher;
 import io.quorate.barrier.Arrival;
 import io.quorate.barrier.DistributedBarrier;
 import io.quorate.barrier.DistributedCountDownLatch;
+import io.quorate.group.Membership;
 import io.quorate.leader.LeaderLatch;
 import io.quorate.lease.Acquirable;
 import io.quorate.lease.LockLease;
@@ -46,7 +47,7 @@ final class ShortWaitsTest {
     private static final Duration DELIVERY = Duration.ofMillis(10);
 
     /** The time of these handles bounds the whole call. They continue in the background, and name the reason. */
-    private static final List<Class<?>> WHOLE_CALL = List.of(Watcher.class, LeaderLatch.class);
+    private static final List<Class<?>> WHOLE_CALL = List.of(Watcher.class, LeaderLatch.class, Membership.class);
 
     private final Set<String> breaches = new TreeSet<>();
 
