@@ -21,8 +21,8 @@ import java.util.stream.Stream;
 import org.apache.curator.test.TestingServer;
 
 /**
- * Writes the data of a release for {@link ReleaseDataTest}. A maintainer runs it once for each release, as
- * docs/maintainers/formats.md describes. It copies each store while the instance runs, to include its session.
+ * Writes the data of a release for {@link ReleaseDataTest}. Each run adds a new folder, as docs/maintainers/formats.md
+ * describes. It copies each store while the instance runs, to include its session.
  */
 final class ReleaseWriter {
 
@@ -39,14 +39,16 @@ final class ReleaseWriter {
 
     private ReleaseWriter() throws IOException {}
 
-    /** Takes the version of the release. Runs in the directory of the project. */
+    /** Takes the name of the new folder: a commit or a version. Runs in the directory of the project. */
     public static void main(String[] args) throws Exception {
+        assertThat(args).as("the name of the new folder: a commit or a version").hasSize(1);
+        assertThat(args[0]).as("the name of the new folder").matches("[0-9A-Za-z][0-9A-Za-z.-]*");
         new ReleaseWriter().write(MODULE.resolve(ReleaseFiles.ROOT).resolve(args[0]));
     }
 
     private void write(Path release) throws Exception {
         assertThat(release)
-                .as("the data of a release never changes; delete it only if it is not published")
+                .as("frozen data never changes; write new data into a new folder, named after the commit")
                 .doesNotExist();
         Files.createDirectories(release);
         Files.write(release.resolve("addresses.txt"), ReleaseFiles.addresses(newDirectory()));

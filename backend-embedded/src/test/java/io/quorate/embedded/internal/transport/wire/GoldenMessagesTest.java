@@ -9,7 +9,7 @@ import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Members of two releases talk to each other, so a message keeps its bytes. A new form needs a new sample. */
+/** Members of two releases talk to each other, so a message keeps its bytes. A new form needs a new file. */
 final class GoldenMessagesTest {
 
     @Test
