@@ -32,8 +32,8 @@
  *
  * <p>Each file begins with a sector that has a magic number, the version of its format, and a checksum in its last four
  * bytes. These three keep their positions in every version, so that an older release can distinguish a newer file from
- * a damaged one. The version of the meta slots is the format of the whole directory, which the ensemble can raise.
- * Versions below 6 are from development builds. A member refuses them like newer ones, and changes nothing.
+ * a damaged one. The version of the meta slots is the format of the whole directory, which the ensemble can raise. A
+ * member refuses versions below 6 like newer ones, and changes nothing.
  *
  * <h3>Segment</h3>
  *

@@ -41,10 +41,7 @@ public record ZabConfig(
      */
     public static final int MAX_VOTERS = 7;
 
-    /**
-     * The format with which each ensemble begins. Development builds before the first release used the lower numbers,
-     * and a member refuses their files.
-     */
+    /** The format with which each ensemble begins. A member refuses files with a lower number. */
     public static final int OLDEST_FORMAT = 6;
 
     /** The newest format that this release knows. The package comment says how to add one. */

@@ -76,7 +76,9 @@ final class UnknownFormatTest {
     @ValueSource(strings = {"meta-a", "meta-b", "log", "snapshot"})
     void fileOfAnOlderFormatIsRefusedAndNotChanged(String kind) {
         for (int format = 1; format < ZabConfig.OLDEST_FORMAT; format++) {
-            assertRefused("format " + format + " of " + setVersion(kind, format), "take a backup with that build");
+            assertRefused(
+                    "format " + format + " of " + setVersion(kind, format),
+                    "restore a backup into a cluster with empty directories");
         }
     }
 

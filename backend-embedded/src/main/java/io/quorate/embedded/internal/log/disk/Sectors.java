@@ -33,7 +33,7 @@ public final class Sectors {
     /**
      * Returns whether a sector is an intact header of a format. If so, moves to the fields after the version.
      *
-     * @throws UnknownFormatException if the version is newer than the given one, or older than the first release
+     * @throws UnknownFormatException if the version is newer than the given one, or older than the oldest format
      */
     public static boolean isHeader(String file, ByteBuffer sector, long magic, int version) {
         if (sector.limit() < SIZE || sector.getInt(CRC_AT) != crcOf(sector) || sector.getLong() != magic) {

@@ -25,9 +25,8 @@ public final class UnknownFormatException extends StorageException {
     /** Returns an exception that names an older format. */
     static UnknownFormatException older(String what) {
         return new UnknownFormatException(
-                "a development build of Quorate has written " + what
-                        + ", which no release can read. Nothing was changed; take a backup with that build, and restore"
-                        + " it into a cluster with empty directories",
+                what + " is older than the oldest format that this release can read. Nothing was changed; keep this"
+                        + " directory, and restore a backup into a cluster with empty directories",
                 null);
     }
 

@@ -34,7 +34,7 @@ final class FrameFormat {
      */
     static final int VERSION = 3;
 
-    /** The oldest format of a connection that this release knows. Development builds used the lower numbers. */
+    /** The oldest format of a connection that this release knows. */
     static final int OLDEST = 6;
 
     /** The newest format of a connection that this release knows. It is independent of the format of the log. */
