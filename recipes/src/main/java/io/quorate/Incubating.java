@@ -16,8 +16,9 @@ import java.lang.annotation.Target;
  * API. This annotation is on the newer recipes, and on the types for operators and monitoring: {@link Admin}, status
  * records and events.
  *
- * <p>A patch release keeps the API compatible. On a type, this annotation also covers the members and nested types. An
- * API with neither this annotation nor {@link ForAuthors} is stable.
+ * <p>A patch release keeps the API compatible. Data that the feature has stored opens in each later release. On a type,
+ * this annotation also covers the members and nested types. An API with neither this annotation nor {@link ForAuthors}
+ * is stable.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

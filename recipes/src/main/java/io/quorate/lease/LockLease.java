@@ -67,6 +67,7 @@ public interface LockLease extends Lease, AutoCloseable {
      *     this can be the time of the earlier request. The time comes from the backend's wall clock, so use it only for
      *     display
      */
+    @Incubating
     public record RevocationRequest(String requestedBy, String reason, Instant since) {
 
         /** Escapes unprintable characters in the name and the reason, so that you can log them safely. */

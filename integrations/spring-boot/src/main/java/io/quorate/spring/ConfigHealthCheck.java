@@ -1,5 +1,6 @@
 package io.quorate.spring;
 
+import io.quorate.Incubating;
 import java.util.List;
 
 /**
@@ -18,6 +19,7 @@ import java.util.List;
  * Declare a bean of this type to replace that check. {@link io.quorate.config.ConfigWatcher.Builder#healthCheck}
  * describes when the check runs.
  */
+@Incubating
 @FunctionalInterface
 public interface ConfigHealthCheck {
 
