@@ -36,7 +36,7 @@ final class JoinScripts {
     private static String onlyIfChanged(MatchResult view) {
         UUID digest = UUID.nameUUIDFromBytes(view.group().getBytes(StandardCharsets.UTF_8));
         return Matcher.quoteReplacement("""
-                if v_installed < v_tables_version
+                if v_changes_tables
                     or obj_description(to_regclass('%1$s'), 'pg_class') is distinct from '%2$s' then
                 %3$s
                 comment on view %1$s is '%2$s';

@@ -24,8 +24,8 @@
 
 do $script$
 declare
-    -- Rises with each release that changes any part of this script.
-    v_version constant int := 1;
+    -- Rises with each change of any part of this script.
+    v_version constant int := 2;
     -- The last version that changed a table.
     v_tables_version constant int := 1;
     -- The oldest version whose clients these routines serve.
@@ -37,6 +37,8 @@ declare
     v_former_path constant pg_catalog.text := pg_catalog.current_setting('search_path');
     v_former_routines pg_catalog.oid[];
     v_installed int := 0;
+    v_lacks_lost_stamps boolean := false;
+    v_changes_tables boolean;
 begin
 
 -- Another role may have put a function or an operator with a usual name into a schema of the caller's path.
@@ -54,6 +56,19 @@ if v_installed >= v_version then
     return;
 end if;
 
+-- Version 1 stands for several scripts, whose tables differ.
+if v_installed = 1 then
+    if to_regclass('quorate.session_ids') is null then
+        raise 'the schema % comes from a commit of Quorate before 83750f701, and cannot be upgraded; nothing has '
+            'changed. Stop its clients, and take a backup with the command line of their commit. Then rename the '
+            'schema with ALTER SCHEMA, and restore the backup with the command line of this release', v_schema
+            using errcode = 'QR004';
+    end if;
+    v_lacks_lost_stamps := not exists (
+        select from pg_attribute where attrelid = 'quorate.sessions'::regclass and attname = 'lost_stamps');
+end if;
+v_changes_tables := v_installed < v_tables_version or v_lacks_lost_stamps;
+
 \ir install/publications.sql
 \ir install/owner.sql
 
@@ -66,7 +81,7 @@ begin
 if v_installed = 0 then
 \ir tables.sql
 end if;
-if v_installed < v_tables_version then
+if v_changes_tables then
     -- Clients lock the head before other tables, so they wait here without holding one.
     lock quorate.head;
 \ir migrations.sql

@@ -1,7 +1,6 @@
 -- A logical subscriber stops at the first row for a table or a column that it lacks, and with it the replication of the
 -- application's tables. The setting names a version, so that it does not confirm a later migration.
-if v_installed < v_tables_version
-    and current_setting('quorate_subscribers.version', true) is distinct from v_version::text then
+if v_changes_tables and current_setting('quorate_subscribers.version', true) is distinct from v_version::text then
     declare
         v_publications pg_catalog.oid[] := array(
             select oid from pg_publication where puballtables

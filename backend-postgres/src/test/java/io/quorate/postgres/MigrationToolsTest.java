@@ -1,12 +1,14 @@
 package io.quorate.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Quorate;
 import io.quorate.lease.LockLease;
 import io.quorate.spi.Backend;
 import io.quorate.support.Full;
 import java.io.IOException;
+import java.net.URISyntaxException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -18,6 +20,7 @@ import liquibase.changelog.FastCheckService;
 import liquibase.database.jvm.JdbcConnection;
 import liquibase.resource.ClassLoaderResourceAccessor;
 import org.flywaydb.core.Flyway;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,10 +40,20 @@ final class MigrationToolsTest extends ServerTest {
         LockLease lease = hold(schema);
 
         Files.writeString(own.resolve("V2__price.sql"), "alter table orders add price int");
-        flyway(schema, own, "filesystem:" + writeNextRelease(next));
+        flyway(schema, own, "filesystem:" + writeRelease(next, new NextRelease(true).script()));
         flyway(schema, own, "classpath:db/quorate/" + folder);
 
         assertUpgraded(schema, lease);
+    }
+
+    @Test
+    void flywayUpgradesVersion1(@TempDir Path own, @TempDir Path earlier) throws Exception {
+        flyway("quorate", own, "filesystem:" + writeRelease(earlier, FrozenScripts.version1("5a4cd0937")));
+        assertThatThrownBy(() -> hold("quorate")).hasMessageContaining("run your migrations");
+
+        flyway("quorate", own, "classpath:db/quorate/flyway");
+
+        assertThat(hold("quorate").isHeld()).isTrue();
     }
 
     private void flyway(String schema, Path own, String location) {
@@ -63,14 +76,16 @@ final class MigrationToolsTest extends ServerTest {
                   - include: {file: db/quorate/liquibase.xml}
                   - changeSet: {id: 1, author: shop, changes: [sql: {sql: create table orders (id int)}]}
                 """);
-        Path jar = Path.of(
-                Schema.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+        Path jar = jar();
+        Path earlier = own.resolve("earlier");
+        writeRelease(earlier, FrozenScripts.version1("5a4cd0937"));
+        liquibase(schema, own, earlier);
+        assertThatThrownBy(() -> hold(schema)).hasMessageContaining("run your migrations");
         liquibase(schema, own, jar);
         LockLease lease = hold(schema);
 
         Path next = own.resolve("next");
-        writeNextRelease(next);
-        Files.copy(jar.resolve("db/quorate/liquibase.xml"), next.resolve("db/quorate/liquibase.xml"));
+        writeRelease(next, new NextRelease(true).script());
         Files.writeString(
                 changelog,
                 Files.readString(changelog) + "  - changeSet: {id: 2, author: shop,"
@@ -98,11 +113,17 @@ final class MigrationToolsTest extends ServerTest {
         }
     }
 
-    private static Path writeNextRelease(Path root) throws IOException {
+    private static Path jar() throws URISyntaxException {
+        return Path.of(Schema.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+    }
+
+    /** Writes the migrations of another release, and returns the folder for Flyway. */
+    private static Path writeRelease(Path root, String script) throws IOException, URISyntaxException {
         Path folder = Files.createDirectories(root.resolve("db/quorate/named"));
         Files.writeString(
                 folder.resolve("R__quorate.sql"),
-                new NextRelease(true).script().replaceAll("\\bquorate\\b", "\"\\${quorate_schema}\""));
+                script.replaceAll("\\bquorate\\b", "\"\\${quorate_schema}\""));
+        Files.copy(jar().resolve("db/quorate/liquibase.xml"), root.resolve("db/quorate/liquibase.xml"));
         return folder;
     }
 
