@@ -2,7 +2,6 @@ package io.quorate.embedded;
 
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.Incubating;
 import io.quorate.internal.Printable;
 import io.quorate.spi.kit.BackendText;
 import java.nio.file.Path;
@@ -17,7 +16,6 @@ import java.time.Duration;
  * @param interval the time from one backup to the next; 1 second to 30 days
  * @param keep how many of its backup files the member keeps; 1 to 1,000
  */
-@Incubating
 public record BackupSchedule(Path directory, Duration interval, int keep) {
 
     static final int MAX_KEPT = 1_000;

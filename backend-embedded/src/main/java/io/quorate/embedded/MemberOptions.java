@@ -193,7 +193,6 @@ public final class MemberOptions {
     }
 
     /** Returns the value of {@link Builder#backups}. */
-    @Incubating
     public Optional<BackupSchedule> backups() {
         return backups;
     }
@@ -469,7 +468,6 @@ public final class MemberOptions {
         }
 
         /** Lets the member write backups of all namespaces while it serves clients. By default it writes none. */
-        @Incubating
         public Builder backups(BackupSchedule value) {
             this.backups = Optional.of(value);
             return this;

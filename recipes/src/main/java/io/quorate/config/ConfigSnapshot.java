@@ -57,7 +57,6 @@ public record ConfigSnapshot<T>(
          * The snapshot is a <i>canary</i>: a revision that only some instances try out. If the canary is withdrawn, the
          * watcher returns to the published revision, so the next snapshot has a lower revision number.
          */
-        @Incubating
         CANARY,
         /**
          * The snapshot holds your record's default values, because the backend was unreachable at startup and there is
