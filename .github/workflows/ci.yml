@@ -38,7 +38,7 @@ jobs:
         run: apt-get update && apt-get install --yes --no-install-recommends ca-certificates git maven procps xz-utils
       - uses: actions/checkout@v4
         with:
-          # The stage upgrade needs the tag of the last release.
+          # The stages released and upgrade need the history since the released commit.
           fetch-depth: 0
           persist-credentials: false
       - name: Trust the checkout, which belongs to another user
