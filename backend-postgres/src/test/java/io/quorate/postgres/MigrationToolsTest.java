@@ -114,15 +114,15 @@ final class MigrationToolsTest extends ServerTest {
     }
 
     private static Path jar() throws URISyntaxException {
-        return Path.of(Schema.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+        return Path.of(
+                Schema.class.getProtectionDomain().getCodeSource().getLocation().toURI());
     }
 
     /** Writes the migrations of another release, and returns the folder for Flyway. */
     private static Path writeRelease(Path root, String script) throws IOException, URISyntaxException {
         Path folder = Files.createDirectories(root.resolve("db/quorate/named"));
         Files.writeString(
-                folder.resolve("R__quorate.sql"),
-                script.replaceAll("\\bquorate\\b", "\"\\${quorate_schema}\""));
+                folder.resolve("R__quorate.sql"), script.replaceAll("\\bquorate\\b", "\"\\${quorate_schema}\""));
         Files.copy(jar().resolve("db/quorate/liquibase.xml"), root.resolve("db/quorate/liquibase.xml"));
         return folder;
     }
