@@ -50,10 +50,11 @@ public @interface ClusterScheduled {
     String cron() default "";
 
     /**
-     * Returns the time zone of the cron expression. The default is UTC, because the instances may run in different
-     * zones.
+     * Returns the time zone of the cron expression, such as {@code Europe/Berlin} or {@code UTC}. Without it, the job
+     * uses UTC, because the instances may run in different zones. {@code @Scheduled} uses the JVM's zone instead, so
+     * the application fails at startup if the expression has other times in that zone, and you have set none here.
      */
-    String zone() default "UTC";
+    String zone() default "";
 
     /**
      * Returns the interval between scheduled runs, such as {@code 10m}. Use it instead of {@link #cron}. May contain

@@ -22,8 +22,8 @@ import java.lang.annotation.Target;
  * cannot reach the backend for too long, Quorate interrupts the method's thread. If the leadership is lost, the
  * method's transaction rolls back, as with {@link Locked}.
  *
- * <p>If you call the method yourself, call it from another bean. A call on {@code this} ignores the annotation, so the
- * method runs even if this instance is not the leader.
+ * <p>If you call the method yourself, call it from another bean. A call on {@code this} would ignore the annotation, so
+ * the application fails at startup if Quorate finds one in a method without {@code @LeaderOnly}.
  *
  * <p>A parameter of type {@link io.quorate.leader.Leadership} receives the current leadership. A {@code @Scheduled}
  * method or an event listener cannot have such a parameter, and gets the leadership from {@link CurrentLease}.

@@ -7,6 +7,12 @@ import java.util.Set;
 final class ArchitectureTest extends ArchitectureContract implements PublicTextContract {
 
     @Override
+    protected Set<String> clockReaders() {
+        // It reads only the JVM's time zone, which @Scheduled would use.
+        return Set.of("io.quorate.spring.internal.annotations.DefaultZone");
+    }
+
+    @Override
     protected Set<String> threadOwners() {
         return Set.of("io.quorate.spring.internal.client.MemberConfiguration");
     }

@@ -1,6 +1,7 @@
 package io.quorate.samples.clinic;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.support.Full;
 import jakarta.persistence.EntityManagerFactory;
@@ -29,6 +30,30 @@ final class StaleOwnerTest {
                 "--spring.datasource.url=jdbc:h2:mem:" + database);
         return SpringApplication.run(
                 ClinicApplication.class, Stream.concat(common, Stream.of(more)).toArray(String[]::new));
+    }
+
+    /** Starts without application.properties, which sets quorate.warn-of-stale-entities. */
+    private static void startWithDefaults(String database, String... more) {
+        Stream<String> needed = Stream.of("--spring.config.name=none", "--clinic.insurer-url=http://localhost:9090");
+        start(database, Stream.concat(needed, Stream.of(more)).toArray(String[]::new))
+                .close();
+    }
+
+    @Test
+    void startupFailsWithoutTheClinicsSetting() {
+        // In this mode, JPA starts on another thread.
+        assertThatThrownBy(() -> startWithDefaults("open", "--spring.data.jpa.repositories.bootstrap-mode=deferred"))
+                .rootCause()
+                .hasMessageContainingAll("With open-in-view, " + WARNING, "no @Version: Owner, Visit.");
+        assertThatThrownBy(() -> startWithDefaults(
+                        "refused",
+                        "--spring.jpa.open-in-view=false",
+                        "--spring.jpa.properties.jakarta.persistence.sharedCache.mode=ALL",
+                        "--spring.jpa.properties.hibernate.javax.cache.missing_cache_strategy=create"))
+                .rootCause()
+                .hasMessageContainingAll("With Hibernate's second-level cache, " + WARNING, "out of that cache");
+
+        startWithDefaults("closed", "--spring.jpa.open-in-view=false");
     }
 
     @Test

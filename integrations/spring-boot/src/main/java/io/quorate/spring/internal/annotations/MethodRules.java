@@ -14,11 +14,14 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import java.util.concurrent.Future;
+import java.util.regex.Pattern;
+import java.util.stream.BaseStream;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +48,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.Schedules;
 import org.springframework.util.Assert;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Refuses at startup the methods on which {@link Locked}, {@link LeaderOnly} or {@link ClusterScheduled} could not
@@ -72,6 +76,18 @@ final class MethodRules {
             "org.springframework.web.servlet.mvc.method.annotation.ResponseBodyEmitter",
             "org.springframework.web.servlet.mvc.method.annotation.StreamingResponseBody");
 
+    /** Results that do their work only when the caller reads them. An iterator usually has finished values. */
+    private static final List<String> LAZY = List.of(
+            BaseStream.class.getName(),
+            "kotlin.sequences.Sequence",
+            "org.apache.ibatis.cursor.Cursor",
+            "org.hibernate.ScrollableResults",
+            "org.springframework.data.util.CloseableIterator");
+
+    /** Annotations that change what a call does, and work only through a proxy. */
+    private static final Pattern ADVICE = Pattern.compile("(org\\.springframework\\.(transaction|cache|security|retry)"
+            + "|jakarta\\.transaction|jakarta\\.annotation\\.security|io\\.github\\.resilience4j)\\..*");
+
     private static final Set<String> NO_VALUE = Set.of("void", "java.lang.Void", "kotlin.Unit");
 
     private static final Set<Class<?>> START_EVENTS =
@@ -98,15 +114,14 @@ final class MethodRules {
                                 ? "; in Kotlin, declare it 'open', or use the kotlin-spring plugin"
                                 : ""));
         refuse(
-                (method.getModifiers() & (Modifier.PUBLIC | Modifier.PROTECTED)) == 0
-                        && !method.getDeclaringClass().getPackageName().equals(type.getPackageName()),
+                !canIntercept(type, method),
                 "a proxy cannot intercept a package-private method of another package; make it protected");
         refuse(
                 has(method, Async.class) || AnnotatedElementUtils.hasAnnotation(type, Async.class),
                 "@Async moves the work to another thread; remove it, or put it on a calling method in another bean");
         checkResult(type, method);
         refuse(
-                CALLBACKS.stream().anyMatch(MergedAnnotations.from(method)::isPresent)
+                isLifecycleCallback(method)
                         || implementsOne(type, method, InitializingBean.class, DisposableBean.class),
                 "Spring calls lifecycle methods without the proxy; move the work to another bean");
         checkParameters(method);
@@ -125,6 +140,46 @@ final class MethodRules {
             refuse(
                     runsAtStart(type, method),
                     "it runs at the start, when no instance may lead yet; use @Locked, or a LeaderElection bean");
+        }
+        checkFallback(type, method);
+        Set<String> callers = CallsOnThis.of(type, method);
+        refuse(
+                !callers.isEmpty(),
+                "it is called on 'this' by " + String.join(" and ", callers) + ", which skips Spring's proxy; call it"
+                        + " from another bean or through the bean's injected proxy, or give the caller the same"
+                        + " annotation");
+    }
+
+    static boolean canIntercept(Class<?> type, Method method) {
+        return (method.getModifiers() & (Modifier.PRIVATE | Modifier.STATIC | Modifier.FINAL)) == 0
+                && ((method.getModifiers() & (Modifier.PUBLIC | Modifier.PROTECTED)) != 0
+                        || method.getDeclaringClass().getPackageName().equals(type.getPackageName()));
+    }
+
+    static boolean isLifecycleCallback(Method method) {
+        return CALLBACKS.stream().anyMatch(MergedAnnotations.from(method)::isPresent);
+    }
+
+    /** Returns whether a schedule or an event calls a method. */
+    static boolean isTriggered(Method method) {
+        return isScheduled(method) || has(method, ClusterScheduled.class) || has(method, EventListener.class);
+    }
+
+    private static void checkFallback(Class<?> type, Method method) {
+        Locked locked = AnnotatedElementUtils.findMergedAnnotation(method, Locked.class);
+        Class<?>[] parameters = Stream.of(method.getParameterTypes())
+                .filter(each -> !LeasedCalls.isLease(each))
+                .toArray(Class<?>[]::new);
+        Method fallback = locked == null ? null : ReflectionUtils.findMethod(type, locked.fallback(), parameters);
+        if (fallback != null && !canIntercept(type, fallback)) {
+            MergedAnnotations.from(fallback)
+                    .forEach(
+                            annotation -> refuse(
+                                    ADVICE.matcher(annotation.getType().getName())
+                                            .matches(),
+                                    "@" + annotation.getType().getSimpleName() + " has no effect on the fallback "
+                                            + fallback.getName()
+                                            + ", which a proxy cannot intercept; make the fallback public, and not static or final"));
         }
     }
 
@@ -167,6 +222,9 @@ final class MethodRules {
                 "the work of this asynchronous result would outlast the lease; return the finished value,"
                         + " such as a list, or a CompletableFuture, CompletionStage or Mono of it");
         refuse(
+                has(method, Locked.class) && isLazy(ResultKind.valueOf(method, type)),
+                "this lazy result would do its work after the lock is released; return a list");
+        refuse(
                 kind == ResultKind.SUSPENDING
                         && !(KotlinDetector.isKotlinReflectPresent()
                                 && LeasedCalls.isPresent("kotlinx.coroutines.reactor.MonoKt")),
@@ -200,12 +258,20 @@ final class MethodRules {
     }
 
     private static boolean isDeferred(ResolvableType result) {
-        Class<?> type = result.toClass();
-        if (isA(type, "org.springframework.http.HttpEntity")) {
-            return isDeferred(result.getGeneric(0));
-        }
+        Class<?> type = contentOf(result);
         return DEFERRED.stream().anyMatch(name -> isA(type, name))
                 || ReactiveAdapterRegistry.getSharedInstance().getAdapter(type) != null;
+    }
+
+    private static boolean isLazy(ResolvableType result) {
+        return LAZY.stream().anyMatch(name -> isA(contentOf(result), name));
+    }
+
+    private static Class<?> contentOf(ResolvableType result) {
+        Class<?> type = result.toClass();
+        return type == Optional.class || isA(type, "org.springframework.http.HttpEntity")
+                ? contentOf(result.getGeneric(0))
+                : type;
     }
 
     private static boolean isA(@Nullable Class<?> type, String name) {

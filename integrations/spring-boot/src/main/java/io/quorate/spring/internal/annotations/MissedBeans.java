@@ -7,9 +7,13 @@ import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.scope.ScopedObject;
+import org.springframework.asm.MethodVisitor;
+import org.springframework.asm.Opcodes;
+import org.springframework.asm.SpringAsmInfo;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -57,7 +61,51 @@ final class MissedBeans implements BeanFactoryPostProcessor, SmartInitializingSi
                 Class<?> declared = ClassUtils.getUserClass(type);
                 methods.ofLoadable(declared).forEach(method -> check(beans, methods, name, declared, method));
             }
+            if (createsAnnotatedBean(beans, methods, name)) {
+                beans.getBean(name);
+            }
         }
+    }
+
+    /**
+     * Returns whether the {@code @Bean} method of a lazy singleton creates an object with annotated methods. The
+     * method's return type may be an interface that does not show them.
+     */
+    private static boolean createsAnnotatedBean(
+            ConfigurableListableBeanFactory beans, AnnotatedMethods methods, String name) {
+        Method factory = !beans.containsSingleton(name)
+                        && beans.containsBeanDefinition(name)
+                        && beans.getMergedBeanDefinition(name) instanceof RootBeanDefinition definition
+                        && definition.isSingleton()
+                ? definition.getResolvedFactoryMethod()
+                : null;
+        if (factory == null || factory.getDeclaringClass().getName().startsWith("org.springframework.")) {
+            return false;
+        }
+        try {
+            ClassLoader loader = factory.getDeclaringClass().getClassLoader();
+            return classesCreatedBy(factory).stream()
+                    .filter(created -> ClassUtils.isPresent(created, loader))
+                    .map(created -> ClassUtils.resolveClassName(created, loader))
+                    .filter(factory.getReturnType()::isAssignableFrom)
+                    .anyMatch(created -> !methods.ofLoadable(created).isEmpty());
+        } catch (RuntimeException | LinkageError unreadable) {
+            return false;
+        }
+    }
+
+    private static Set<String> classesCreatedBy(Method factory) {
+        Set<String> created = new HashSet<>();
+        MethodVisitor collector = new MethodVisitor(SpringAsmInfo.ASM_VERSION) {
+            @Override
+            public void visitTypeInsn(int opcode, String type) {
+                if (opcode == Opcodes.NEW) {
+                    created.add(ClassUtils.convertResourcePathToClassName(type));
+                }
+            }
+        };
+        new Bytecode(factory.getDeclaringClass()).visit(Bytecode.signature(factory)::equals, collector);
+        return created;
     }
 
     private static void check(

@@ -31,9 +31,9 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     method at shutdown.
  * @param requiredForHealth Whether an outage of the backend makes the application's health DOWN. With an embedded
  *     quorum, true also makes this instance report that it is not ready while a majority of the members is unavailable.
- * @param warnOfStaleEntities Whether to warn at startup if a locked method could get a stale JPA entity that has no
- *     version field. Open-in-view and Hibernate's second-level cache can both return an entity that was read before the
- *     lock was taken.
+ * @param warnOfStaleEntities What to do if a locked method could get a stale JPA entity that has no version field,
+ *     through open-in-view or Hibernate's second-level cache. By default the startup fails. With true, the application
+ *     logs a warning and starts. With false, it starts without a warning.
  */
 @ConfigurationProperties("quorate")
 public record QuorateProperties(
@@ -49,7 +49,7 @@ public record QuorateProperties(
         @Nullable String ownerName,
         @Nullable Duration leaderOnlyGrace,
         @DefaultValue("false") boolean requiredForHealth,
-        @DefaultValue("true") boolean warnOfStaleEntities) {
+        @Nullable Boolean warnOfStaleEntities) {
 
     /**
      * The member of an embedded quorum. {@link MemberSettings} has its other properties.

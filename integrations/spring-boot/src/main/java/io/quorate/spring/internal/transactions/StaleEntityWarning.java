@@ -2,12 +2,14 @@ package io.quorate.spring.internal.transactions;
 
 import io.quorate.internal.EscapingLogger;
 import io.quorate.spring.Locked;
+import io.quorate.spring.internal.client.StartException;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.PersistenceException;
 import jakarta.persistence.metamodel.EntityType;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -19,7 +21,7 @@ import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.util.ClassUtils;
 
 /**
- * Warns at startup of entities that a {@link Locked} method may get from before its lock: from the request's
+ * Reports at startup the entities that a {@link Locked} method may get from before its lock: from the request's
  * persistence context with open-in-view, or from Hibernate's second-level cache. Without a version, a change of such an
  * entity overwrites the work of the previous holder.
  *
@@ -36,10 +38,33 @@ public final class StaleEntityWarning {
             "org.springframework.orm.jpa.support.OpenEntityManagerInViewInterceptor",
             "org.springframework.orm.jpa.support.OpenEntityManagerInViewFilter");
 
+    private record Finding(String problem, String remedies) {}
+
     private StaleEntityWarning() {}
+
+    /** Fails the startup if there are such entities. Call it when the singletons exist. */
+    public static void refuse(ListableBeanFactory beans) {
+        find(beans).ifPresent(found -> {
+            throw new StartException(
+                    found.problem(),
+                    found.remedies() + " Or, if your locked methods refresh their entities or use none, set"
+                            + " quorate.warn-of-stale-entities to true (start with a warning) or false (start"
+                            + " without one).",
+                    null);
+        });
+    }
 
     /** Logs at most one warning. Call it when the singletons exist. */
     public static void logFor(ListableBeanFactory beans) {
+        find(beans)
+                .ifPresent(found -> log.warn(
+                        "{} {} Or call EntityManager.refresh under the lock. To silence this warning, set"
+                                + " quorate.warn-of-stale-entities=false",
+                        found.problem(),
+                        found.remedies()));
+    }
+
+    private static Optional<Finding> find(ListableBeanFactory beans) {
         boolean isOpenInView = OPEN_IN_VIEW.stream().anyMatch(name -> hasBean(beans, name));
         boolean isCached = false;
         SortedSet<String> names = new TreeSet<>();
@@ -61,12 +86,10 @@ public final class StaleEntityWarning {
                 }
             }
         }
-        if (!names.isEmpty()) {
-            warn(names, isOpenInView, isCached);
-        }
+        return names.isEmpty() ? Optional.empty() : Optional.of(describe(names, isOpenInView, isCached));
     }
 
-    private static void warn(SortedSet<String> names, boolean isOpenInView, boolean isCached) {
+    private static Finding describe(SortedSet<String> names, boolean isOpenInView, boolean isCached) {
         List<String> sources = new ArrayList<>();
         List<String> remedies = new ArrayList<>();
         if (isOpenInView) {
@@ -77,15 +100,12 @@ public final class StaleEntityWarning {
             sources.add("Hibernate's second-level cache");
             remedies.add("keep them out of that cache");
         }
-        log.warn(
-                "With {}, a @Locked method can get an entity from before its lock, and overwrite another holder's"
-                        + " change. These entities have no @Version: {}{}. Give them a @Version, or call"
-                        + " EntityManager.refresh under the lock, or {}. To silence this warning, set"
-                        + " quorate.warn-of-stale-entities=false",
-                String.join(" and ", sources),
-                String.join(", ", names.stream().limit(MAX_NAMES).toList()),
-                names.size() > MAX_NAMES ? " and " + (names.size() - MAX_NAMES) + " more" : "",
-                String.join(" and ", remedies));
+        return new Finding(
+                "With " + String.join(" and ", sources) + ", a @Locked method can get an entity from before its lock,"
+                        + " and overwrite another holder's change. These entities have no @Version: "
+                        + String.join(", ", names.stream().limit(MAX_NAMES).toList())
+                        + (names.size() > MAX_NAMES ? " and " + (names.size() - MAX_NAMES) + " more." : "."),
+                "Give them a @Version, or " + String.join(" and ", remedies) + ".");
     }
 
     private static boolean hasBean(ListableBeanFactory beans, String className) {

@@ -105,7 +105,7 @@ final class InterruptTableTest {
             job.complete(batch);
         }
 
-        @ClusterScheduled(name = "job", cron = "0 0 0 29 2 *", closeTimeout = "0s")
+        @ClusterScheduled(name = "job", cron = "0 0 0 29 2 *", zone = "UTC", closeTimeout = "0s")
         public void job(JobRun run) throws InterruptedException {
             job.join().run(run);
         }

@@ -38,7 +38,7 @@ final class LivenessTest {
     }
 
     static class Report {
-        @ClusterScheduled(name = "report", cron = "0 0 3 29 2 *")
+        @ClusterScheduled(name = "report", cron = "0 0 3 29 2 *", zone = "UTC")
         void write() {}
     }
 

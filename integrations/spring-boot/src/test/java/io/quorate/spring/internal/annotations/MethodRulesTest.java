@@ -14,13 +14,21 @@ import io.quorate.spring.Locked;
 import io.quorate.spring.internal.annotations.RefusedAnnotationsTest.Refused;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
+import java.io.InputStream;
 import java.lang.reflect.Method;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import java.util.concurrent.FutureTask;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import kotlin.sequences.Sequence;
+import org.apache.ibatis.cursor.Cursor;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
@@ -139,6 +147,42 @@ final class MethodRulesTest {
         @Refused("asynchronous")
         @Locked("a")
         abstract CompletableFuture<ResponseEntity<Callable<String>>> wrapped();
+
+        @Refused("lazy")
+        @Locked("a")
+        abstract Stream<String> stream();
+
+        @Refused("lazy")
+        @Locked("a")
+        abstract IntStream numbers();
+
+        @Refused("lazy")
+        @Locked("a")
+        abstract Sequence<String> sequence();
+
+        @Refused("lazy")
+        @Locked("a")
+        abstract Cursor<String> cursor();
+
+        @Refused("lazy")
+        @Locked("a")
+        abstract Optional<LongStream> optionalStream();
+
+        @Refused("lazy")
+        @Locked("a")
+        abstract CompletableFuture<ResponseEntity<Stream<String>>> wrappedStream();
+
+        @Locked("a")
+        abstract Iterable<String> iterable();
+
+        @Locked("a")
+        abstract Iterator<String> iterator();
+
+        @Locked("a")
+        abstract Optional<List<String>> optionalList();
+
+        @Locked("a")
+        abstract InputStream bytes();
 
         @Refused("@Async")
         @Locked("a")

@@ -174,6 +174,23 @@ final class RefusedAnnotationsTest {
         void run(int id) {}
     }
 
+    @Refused("@Transactional has no effect on the fallback busy")
+    static class PrivateTransactionalFallback {
+        @Locked(value = "a", fallback = "busy")
+        void run() {}
+
+        @Transactional
+        private void busy() {}
+    }
+
+    @Refused("return a list")
+    static class LazyResult {
+        @Locked("a")
+        Stream<String> run() {
+            return Stream.empty();
+        }
+    }
+
     @Refused("runs unguarded")
     static class OwnFallback {
         @Locked(value = "a", fallback = "run")
@@ -302,6 +319,33 @@ final class RefusedAnnotationsTest {
         assertRefused(
                 application.withBean("one", Report.class).withBean("two", Report.class), "two methods", "bean 'one'");
         assertRefused(application.withUserConfiguration(Report.class, DeclaredJob.class), "is also the job");
+    }
+
+    static class Cleaner implements Runnable {
+        @ClusterScheduled(name = "cleaner", every = "1000d")
+        @Override
+        public void run() {}
+    }
+
+    @Lazy
+    static class BehindAnInterface {
+        @Bean
+        Runnable cleaner() {
+            return new Cleaner();
+        }
+
+        @Bean
+        Runnable bystander() {
+            return new Thread();
+        }
+    }
+
+    @Test
+    void lazyBeanBehindAnInterfaceGetsItsJob() {
+        application.withUserConfiguration(BehindAnInterface.class).run(context -> {
+            assertThat(context.getBean(AnnotatedMethods.class).jobs()).hasSize(1);
+            assertThat(context.getBeanFactory().containsSingleton("bystander")).isFalse();
+        });
     }
 
     interface Store<T> {

@@ -94,7 +94,7 @@ final class TwoInstancesTest {
         }
 
         /** Due on New Year's Day, and when the test asks for it. */
-        @ClusterScheduled(name = "report", cron = "${report.cron:0 0 3 1 1 *}")
+        @ClusterScheduled(name = "report", cron = "${report.cron:0 0 3 1 1 *}", zone = "UTC")
         void report(JobRun run) throws InterruptedException {
             reports.add(run);
             reportEnd.await();

@@ -82,18 +82,18 @@ final class UnreadableFailuresTest {
     }
 
     record Jobs(RuntimeException failure) {
-        @ClusterScheduled(name = "blocking", cron = "@yearly")
+        @ClusterScheduled(name = "blocking", cron = "@yearly", zone = "UTC")
         @SuppressWarnings("DoNotCallSuggester") // The job calls it.
         void blocking() {
             throw failure;
         }
 
-        @ClusterScheduled(name = "future", cron = "@yearly")
+        @ClusterScheduled(name = "future", cron = "@yearly", zone = "UTC")
         CompletableFuture<Void> future() {
             return CompletableFuture.failedFuture(failure);
         }
 
-        @ClusterScheduled(name = "mono", cron = "@yearly")
+        @ClusterScheduled(name = "mono", cron = "@yearly", zone = "UTC")
         Mono<Void> mono() {
             return Mono.error(failure);
         }

@@ -58,7 +58,7 @@ final class ExtremeSettingsTest {
     private static final List<String> DURATIONS = List.of("", "0s", "-1s", Long.MAX_VALUE + "s", Long.MAX_VALUE + "d");
 
     /** The check of an import sees one attribute at a time, and no beans. */
-    private static final Pattern NEEDS_CONTEXT = Pattern.compile("No bean named|exactly one of");
+    private static final Pattern NEEDS_CONTEXT = Pattern.compile("JVM's time zone|No bean named|exactly one of");
 
     static class Payment {
         @Locked(value = "${value:a}", waitTime = "${waitTime:1s}")

@@ -141,7 +141,7 @@ final class AnnotatedTransactionsTest {
                     context.getBean(CurrentLease.class).leadership());
         }
 
-        @ClusterScheduled(name = "report", cron = "@yearly")
+        @ClusterScheduled(name = "report", cron = "@yearly", zone = "UTC")
         @Transactional
         public void report(JobRun run) {
             writeAndLose(context.getBean(DataSource.class), run);

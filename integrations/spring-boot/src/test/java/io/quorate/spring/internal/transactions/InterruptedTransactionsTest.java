@@ -78,7 +78,7 @@ final class InterruptedTransactionsTest {
             jobs.add(job);
         }
 
-        @ClusterScheduled(name = "job", cron = "0 0 0 29 2 *")
+        @ClusterScheduled(name = "job", cron = "0 0 0 29 2 *", zone = "UTC")
         public void job(JobRun run) {
             jobs.remove().accept(run);
         }

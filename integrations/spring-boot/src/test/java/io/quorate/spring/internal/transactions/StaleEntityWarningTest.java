@@ -1,48 +1,101 @@
 package io.quorate.spring.internal.transactions;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.spring.internal.client.StartException;
 import io.quorate.spring.internal.transactions.JpaDifferentialTest.Control;
 import io.quorate.spring.internal.transactions.JpaDifferentialTest.Locks;
 import io.quorate.support.Gate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.SmartLifecycle;
 import org.springframework.orm.jpa.support.OpenEntityManagerInViewInterceptor;
 
-/** When the starter warns of stale entities. The clinic sample tests the second-level cache and the property. */
+/** When stale entities fail the startup. The clinic sample tests the second-level cache. */
 @ExtendWith(OutputCaptureExtension.class)
 @Gate
 final class StaleEntityWarningTest {
 
-    private static final String WARNING = "a @Locked method can get an entity from before its lock";
+    private static final String PROBLEM = "With open-in-view, a @Locked method can get an entity from before its lock";
 
-    private static void startAndStop(Class<?>... beans) {
-        new SpringApplicationBuilder(AnnotatedTransactionsTest.Jpa.class)
+    // The entity "ledger" has a version.
+    private static final String ENTITIES = "no @Version: accounts, bonus, line, wallet.";
+
+    /** Stands for a message listener or the web server, which call the user's code once they have started. */
+    static class Listener implements SmartLifecycle {
+        @Override
+        public void start() {
+            throw new AssertionError("started before the refusal");
+        }
+
+        @Override
+        public void stop() {}
+
+        @Override
+        public boolean isRunning() {
+            return false;
+        }
+
+        @Override
+        public int getPhase() {
+            return 0;
+        }
+    }
+
+    private static SpringApplicationBuilder application(Class<?>... beans) {
+        return new SpringApplicationBuilder(AnnotatedTransactionsTest.Jpa.class)
                 .sources(beans)
                 .web(WebApplicationType.NONE)
                 .properties(
                         "spring.main.banner-mode=off",
                         "spring.jpa.hibernate.ddl-auto=none",
-                        "spring.datasource.url=jdbc:h2:mem:warning")
-                .run()
-                .close();
+                        "spring.datasource.url=jdbc:h2:mem:warning");
     }
 
     @Test
-    void warningNeedsALockAndOpenInView(CapturedOutput log) {
-        startAndStop(Locks.class);
-        startAndStop(Control.class, OpenEntityManagerInViewInterceptor.class);
-        assertThat(log).doesNotContain(WARNING);
+    void refusalNeedsALockAndOpenInView(CapturedOutput log) {
+        application(Locks.class).run().close();
+        application(Control.class, OpenEntityManagerInViewInterceptor.class)
+                .run()
+                .close();
+        assertThat(log).doesNotContain(PROBLEM);
+    }
 
-        startAndStop(Locks.class, OpenEntityManagerInViewInterceptor.class);
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void startupFailsBeforeAnyWorkBegins(boolean isLazy) {
+        SpringApplicationBuilder application = application(
+                        Locks.class, OpenEntityManagerInViewInterceptor.class, Listener.class)
+                .lazyInitialization(isLazy);
 
-        // The entity "ledger" has a version.
-        assertThat(log)
-                .containsOnlyOnce("With open-in-view, " + WARNING)
-                .contains("no @Version: accounts, bonus, line, wallet.", "spring.jpa.open-in-view=false");
+        assertThatThrownBy(() -> application.run().close())
+                .rootCause()
+                .isInstanceOf(StartException.class)
+                .hasMessageContainingAll(
+                        PROBLEM,
+                        ENTITIES,
+                        "Give them a @Version",
+                        "spring.jpa.open-in-view=false",
+                        "quorate.warn-of-stale-entities");
+    }
+
+    @Test
+    void explicitPropertyLetsTheApplicationStart(CapturedOutput log) {
+        application(Locks.class, OpenEntityManagerInViewInterceptor.class)
+                .run("--quorate.warn-of-stale-entities=false")
+                .close();
+        assertThat(log).doesNotContain(PROBLEM);
+
+        application(Locks.class, OpenEntityManagerInViewInterceptor.class)
+                .run("--quorate.warn-of-stale-entities=true")
+                .close();
+        assertThat(log).containsOnlyOnce(PROBLEM).contains(ENTITIES, "spring.jpa.open-in-view=false");
     }
 }
