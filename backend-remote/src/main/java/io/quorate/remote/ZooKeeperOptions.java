@@ -254,7 +254,8 @@ public final class ZooKeeperOptions {
         /**
          * Chooses the access rights based on the other options. This is the default access control. If your Curator
          * builder has an {@code aclProvider}, that provider decides. Otherwise, the rights are {@link CreatorOnly} with
-         * a digest or SASL {@link Authentication}, and {@link Open} without one.
+         * a digest or SASL {@link Authentication}, or if the session has logged in through a JAAS section. In all other
+         * cases they are {@link Open}.
          */
         record Automatic() implements AccessControl {}
 
@@ -303,7 +304,7 @@ public final class ZooKeeperOptions {
                 ticker);
     }
 
-    /** Returns the access control list of new nodes. */
+    /** Returns the access control list of new nodes, unless a login through a JAAS section closes them. */
     List<ACL> acl() {
         if (accessControl instanceof AccessControl.Explicit explicit) {
             return explicit.acl();

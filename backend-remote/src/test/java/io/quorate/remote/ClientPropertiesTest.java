@@ -9,6 +9,7 @@ import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.Quorate;
+import io.quorate.lease.LockLease;
 import io.quorate.remote.ZooKeeperOptions.AccessControl;
 import io.quorate.remote.ZooKeeperOptions.Authentication;
 import io.quorate.remote.internal.request.Chunks;
@@ -39,6 +40,7 @@ import javax.security.auth.login.Configuration;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryOneTime;
+import org.apache.zookeeper.ZKUtil;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.common.ClientX509Util;
@@ -64,6 +66,9 @@ final class ClientPropertiesTest {
 
     private static final ZooKeeperOptions OPTIONS =
             ZooKeeperOptions.builder("unused").build();
+
+    private static final String DIGEST = DigestLoginModule.class.getName();
+    private static final ACL SHOP = new ACL(ZooDefs.Perms.ALL, new Id("sasl", "shop"));
 
     private final Properties before = (Properties) System.getProperties().clone();
 
@@ -148,6 +153,166 @@ final class ClientPropertiesTest {
             System.setProperty(ZKClientConfig.LOGIN_CONTEXT_NAME_KEY, "Missing");
             assertThatThrownBy(() -> Quorate.open(uri + "/new")).hasMessageContainingAll("NOAUTH", "SASL login failed");
         }
+    }
+
+    @Test
+    void loginThroughAUriClosesEachNewNode() throws Exception {
+        enableSasl();
+        try (ZooKeeperServers servers = ZooKeeperServers.standalone();
+                CuratorFramework curator = startCurator(servers);
+                Quorate quorate = Quorate.open("zookeeper://" + servers.connectString() + "/shop");
+                LockLease lease = quorate.lock("one").acquire()) {
+            quorate.atomicLong("sum").addAndGet(lease.token());
+
+            for (String path : nodesBelow("/shop", curator)) {
+                assertThat(curator.getACL().forPath(path)).as(path).containsExactly(SHOP);
+            }
+        }
+    }
+
+    @Test
+    void sessionKeepsItsClosedNodesAfterAReconnection() throws Exception {
+        enableSasl();
+        try (ZooKeeperServers servers = ZooKeeperServers.standalone();
+                ZooKeeperBackend backend = ZooKeeperBackend.create(
+                        ZooKeeperOptions.builder(servers.connectString()).build())) {
+            Session session = await(backend.open(SessionOptions.builder("x").build()));
+            servers.restart();
+
+            assertThat(await(session.get(Key.of("nothing"), Read.LATEST))).isEmpty();
+        }
+    }
+
+    @Test
+    void sectionWithoutALoginLeavesTheNodesOpen() throws Exception {
+        enableSasl();
+        try (ZooKeeperServers servers = ZooKeeperServers.standalone()) {
+            // The section exists, but its login fails in the client, as with a missing keytab.
+            jaas("no.such.LoginModule", "shop", "secret");
+
+            assertThat(accessListOfANewNode(ZooKeeperOptions.builder(servers.connectString())))
+                    .isEqualTo(ZooDefs.Ids.OPEN_ACL_UNSAFE);
+        }
+    }
+
+    @Test
+    void disabledSaslLeavesTheNodesOpen() throws Exception {
+        enableSasl();
+        try (ZooKeeperServers servers = ZooKeeperServers.standalone()) {
+            assertThat(accessListOfANewNode(ZooKeeperOptions.builder(servers.connectString())
+                            .clientProperties(Map.of(ZKClientConfig.ENABLE_CLIENT_SASL_KEY, "false"))))
+                    .isEqualTo(ZooDefs.Ids.OPEN_ACL_UNSAFE);
+        }
+    }
+
+    @Test
+    void loginThatTheServerRefusesCreatesNoNode() throws Exception {
+        enableSasl();
+        try (ZooKeeperServers servers = ZooKeeperServers.standalone()) {
+            jaas("wrong");
+
+            assertRefusedWithoutNodes(servers, "JAAS");
+        }
+    }
+
+    @Test
+    void serverWithoutSaslRefusesTheLogin() throws Exception {
+        try (ZooKeeperServers servers = ZooKeeperServers.standalone()) {
+            enableSasl();
+
+            assertRefusedWithoutNodes(servers, "JAAS");
+        }
+    }
+
+    /** Such a server accepts the login, but no access list can name it. */
+    @Test
+    void serverWithoutTheSaslProviderIsNamed() throws Exception {
+        enableSasl();
+        try (ZooKeeperServers servers = ZooKeeperServers.standalone()) {
+            System.clearProperty("zookeeper.authProvider.sasl");
+            reloadProviders();
+
+            assertRefusedWithoutNodes(servers, "SASLAuthenticationProvider");
+        }
+    }
+
+    @Test
+    void chosenAccessControlOutranksAnOptionalLogin() throws Exception {
+        enableSasl();
+        try (ZooKeeperServers servers = ZooKeeperServers.standalone()) {
+            assertThat(accessListOfANewNode(
+                            ZooKeeperOptions.builder(servers.connectString()).accessControl(new AccessControl.Open())))
+                    .isEqualTo(ZooDefs.Ids.OPEN_ACL_UNSAFE);
+        }
+    }
+
+    /** An instance of an earlier release behaves like one with {@code AccessControl.Open}. */
+    @Test
+    void instanceWithOpenNodesSharesThoseOfItsIdentity() throws Exception {
+        enableSasl();
+        try (ZooKeeperServers servers = ZooKeeperServers.standalone();
+                CuratorFramework curator = startCurator(servers)) {
+            useRecipes(servers, new AccessControl.Open(), "old");
+            useRecipes(servers, new AccessControl.Automatic(), "old", "new");
+            useRecipes(servers, new AccessControl.Open(), "old", "new");
+            for (String path : nodesBelow("/shop", curator)) {
+                curator.setACL().withACL(ZooDefs.Ids.CREATOR_ALL_ACL).forPath(path);
+            }
+            useRecipes(servers, new AccessControl.Automatic(), "old", "new");
+
+            jaas(DIGEST, "host2", "secret");
+            assertThatThrownBy(() -> useRecipes(servers, new AccessControl.Automatic()))
+                    .isInstanceOf(AccessDeniedException.class)
+                    .hasMessageContainingAll("NOAUTH", "AccessControl.Explicit");
+        }
+    }
+
+    @Test
+    void explicitListLetsSeveralIdentitiesShareNodes() throws Exception {
+        enableSasl();
+        AccessControl both =
+                new AccessControl.Explicit(List.of(SHOP, new ACL(ZooDefs.Perms.ALL, new Id("sasl", "host2"))));
+        try (ZooKeeperServers servers = ZooKeeperServers.standalone()) {
+            useRecipes(servers, new AccessControl.Open(), "old");
+            useRecipes(servers, both, "old", "new");
+            jaas(DIGEST, "host2", "secret");
+            useRecipes(servers, new AccessControl.Open(), "old", "new");
+            useRecipes(servers, both, "old", "new");
+        }
+    }
+
+    private static void useRecipes(ZooKeeperServers servers, AccessControl access, String... names) throws Exception {
+        try (ZooKeeperBackend backend = ZooKeeperBackend.create(ZooKeeperOptions.builder(servers.connectString())
+                        .namespace(Key.of("/shop"))
+                        .accessControl(access)
+                        .build());
+                Quorate quorate = Quorate.open(backend)) {
+            for (String name : names) {
+                quorate.lock(name).acquire().close();
+                quorate.atomicLong(name).addAndGet(1);
+            }
+        }
+    }
+
+    private static void assertRefusedWithoutNodes(ZooKeeperServers servers, String advice) throws Exception {
+        assertThatThrownBy(() -> Quorate.open("zookeeper://" + servers.connectString() + "/shop")
+                        .close())
+                .isInstanceOf(AccessDeniedException.class)
+                .hasMessageContaining(advice);
+        System.setProperty(ZKClientConfig.ENABLE_CLIENT_SASL_KEY, "false");
+        try (CuratorFramework curator = startCurator(servers)) {
+            assertThat(curator.checkExists().forPath("/shop")).isNull();
+        }
+    }
+
+    private static CuratorFramework startCurator(ZooKeeperServers servers) {
+        CuratorFramework curator = CuratorFrameworkFactory.newClient(servers.connectString(), new RetryOneTime(1));
+        curator.start();
+        return curator;
+    }
+
+    private static List<String> nodesBelow(String path, CuratorFramework curator) throws Exception {
+        return ZKUtil.listSubTreeBFS(curator.getZookeeperClient().getZooKeeper(), path);
     }
 
     @Test
@@ -260,20 +425,32 @@ final class ClientPropertiesTest {
     private static void enableSasl() {
         System.setProperty("zookeeper.fips-mode", "false");
         System.setProperty("zookeeper.authProvider.sasl", SASLAuthenticationProvider.class.getName());
-        ProviderRegistry.addOrUpdateProvider("zookeeper.authProvider.sasl");
+        reloadProviders();
         jaas("secret");
     }
 
+    private static void reloadProviders() {
+        ProviderRegistry.reset();
+        ProviderRegistry.initialize();
+    }
+
     private static void jaas(String password) {
+        jaas(DIGEST, "shop", password);
+    }
+
+    private static void jaas(String clientModule, String user, String password) {
         Map<String, Map<String, String>> sections = Map.of(
-                "Server", Map.of("user_shop", "secret"), "Client", Map.of("username", "shop", "password", password));
+                "Server",
+                Map.of("user_shop", "secret", "user_host2", "secret"),
+                "Client",
+                Map.of("username", user, "password", password));
         Configuration.setConfiguration(new Configuration() {
             @Override
             public AppConfigurationEntry @Nullable [] getAppConfigurationEntry(String name) {
                 return sections.containsKey(name)
                         ? new AppConfigurationEntry[] {
                             new AppConfigurationEntry(
-                                    DigestLoginModule.class.getName(),
+                                    name.equals("Client") ? clientModule : DIGEST,
                                     LoginModuleControlFlag.REQUIRED,
                                     sections.get(name))
                         }

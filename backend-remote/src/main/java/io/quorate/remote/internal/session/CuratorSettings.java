@@ -16,6 +16,7 @@ import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.utils.DefaultZookeeperFactory;
 import org.apache.curator.utils.ZookeeperFactory;
 import org.apache.zookeeper.Watcher;
+import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.data.ACL;
 
@@ -170,6 +171,11 @@ public final class CuratorSettings {
     /** Returns the namespace of the options, below that of the builder. */
     public Key namespace() {
         return namespace;
+    }
+
+    /** Returns whether new nodes are open unless a SASL login succeeds, because the user has chosen nothing else. */
+    boolean accessDependsOnLogin() {
+        return !options.hasOwnAcl() && !hasAclProvider() && options.acl().equals(ZooDefs.Ids.OPEN_ACL_UNSAFE);
     }
 
     AccessLists accessLists() {

@@ -37,7 +37,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.apache.zookeeper.WatchedEvent;
 import org.apache.zookeeper.Watcher.Event;
+import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.client.ZooKeeperSaslClient;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -45,7 +47,8 @@ import org.slf4j.Logger;
  * Opens one session, and afterwards reports the changes of its connection to it. Any thread may call the public
  * methods. All other code runs on the session's event loop, which this class creates.
  *
- * <p>Opening has two steps, each with its own timeout and error: the connection, and the {@link Preparation}.
+ * <p>Opening has two steps, each with its own timeout and error: the connection, and the {@link Preparation}. If the
+ * access lists of new nodes depend on a SASL login, the preparation waits for the result of that login.
  */
 public final class SessionConnector {
 
@@ -58,6 +61,11 @@ public final class SessionConnector {
     private static final String LOGIN_IMPOSSIBLE =
             "the SASL login could not begin; for a DigestLoginModule, set zookeeper.fips-mode to false, because"
                     + " the FIPS mode disables DIGEST-MD5. Otherwise, check the log of ZooKeeper's client";
+
+    private static final String LOGIN_OWNS_NODES =
+            "After a SASL login, only its identity may use new nodes. Give all clients one identity, or set"
+                    + " AccessControl.Explicit. The servers need SASLAuthenticationProvider as an authProvider;"
+                    + " to connect without a login, set zookeeper.sasl.client to false";
 
     private final ClientOptions config;
     private final Capabilities capabilities;
@@ -79,6 +87,10 @@ public final class SessionConnector {
     private long connectingAt;
     /** Whether an optional SASL login has failed, which may explain a later denial of access. */
     private boolean lacksLogin;
+    /** Whether the servers have accepted the session, and the preparation has waited for a SASL login. */
+    private boolean awaitedLogin;
+    /** Whether new nodes belong to their creator only because an optional SASL login has succeeded. */
+    private boolean loginOwnsNodes;
 
     /**
      * Creates a connector, and starts nothing.
@@ -152,6 +164,7 @@ public final class SessionConnector {
             case SyncConnected -> connected();
             case Disconnected -> disconnected();
             case Expired, Closed -> expired();
+            case SaslAuthenticated -> loggedIn();
             case AuthFailed -> authFailed();
             default -> log.debug("ZooKeeper's client is {}", state);
         }
@@ -164,12 +177,47 @@ public final class SessionConnector {
         }
         if (opened != null) {
             opened.reconnected();
-        } else if (preparation == null) {
-            prepare();
-        } else {
+        } else if (preparation != null) {
             dispatcher.connected();
             dispatcher.resendAll();
+        } else if (requireNonNull(settings).accessDependsOnLogin() && attemptsLogin()) {
+            awaitLogin();
+        } else {
+            prepare();
         }
+    }
+
+    /** Returns whether ZooKeeper's client logs in on this connection. An event then reports the result. */
+    private boolean attemptsLogin() {
+        ZooKeeperSaslClient sasl = connection().zooKeeper().getSaslClient();
+        return sasl != null && !sasl.isFailed();
+    }
+
+    /** Costs no round trip, because ZooKeeper's client holds all requests back during a login. */
+    private void awaitLogin() {
+        if (!awaitedLogin) {
+            awaitedLogin = true;
+            Duration limit = setupLimit();
+            String reason = "the servers accepted a session, but the SASL login did not end within "
+                    + BackendText.format(limit) + "; check the log of ZooKeeper's client";
+            stopTimer();
+            timer = eventLoop.schedule(() -> fail(new BackendUnavailableException(reason, null)), limit);
+        }
+    }
+
+    private void loggedIn() {
+        if (awaitedLogin && preparation == null && !failed) {
+            loginOwnsNodes = true;
+            prepare();
+        }
+    }
+
+    /**
+     * Returns the time for a step after the connection. Slow replies are of use if they fit into the session timeout.
+     */
+    private Duration setupLimit() {
+        Duration granted = Duration.ofMillis(connection().zooKeeper().getSessionTimeout());
+        return Collections.max(List.of(requireNonNull(settings).connectionTimeout(), granted));
     }
 
     private void disconnected() {
@@ -197,7 +245,8 @@ public final class SessionConnector {
         if (!connection().zooKeeper().getState().isAlive()) {
             denied("ZooKeeper refuses the credentials; check the authentication, and the section"
                     + " Client of the JAAS configuration if there is one");
-        } else if (config.requiresSasl()) {
+        } else if (config.requiresSasl() || loginOwnsNodes) {
+            // Without its login, a session could neither renew itself nor release its locks.
             denied(LOGIN_FAILED);
         } else {
             // The JAAS login failed, perhaps because its section is missing or wrong. ZooKeeper's client
@@ -234,7 +283,7 @@ public final class SessionConnector {
         eventLoop.rename("quorate-event-loop-" + id);
         Duration granted = Duration.ofMillis(zooKeeper.getSessionTimeout());
         PathMapping paths = new PathMapping(chosen.namespace(), options.namespace());
-        AccessLists acl = chosen.accessLists();
+        AccessLists acl = loginOwnsNodes ? path -> ZooDefs.Ids.CREATOR_ALL_ACL : chosen.accessLists();
         Layout layout = new Layout(paths.privateRoot(), acl);
         Requests requests = new Requests(zooKeeper, eventLoop, callbacks, dispatcher, config.ticker(), this::expired);
         IncarnationStripes stripes = new IncarnationStripes(layout);
@@ -268,8 +317,7 @@ public final class SessionConnector {
         Preparation setup =
                 new Preparation(made, config.deferSetup(), chroot, () -> open(made, granted), this::refused);
         preparation = setup;
-        // The servers run. Slow writes are of use as long as they fit into the session timeout.
-        Duration limit = Collections.max(List.of(chosen.connectionTimeout(), granted));
+        Duration limit = setupLimit();
         stopTimer();
         timer = eventLoop.schedule(() -> fail(setup.timedOut(limit)), limit);
         dispatcher.connected();
@@ -281,11 +329,12 @@ public final class SessionConnector {
             // The refusal has overtaken the event that gives its reason.
             return;
         }
-        boolean needsLogin = lacksLogin && failure instanceof AccessDeniedException;
-        fail(
-                needsLogin
-                        ? new AccessDeniedException(failure.getMessage() + ". Before that, " + LOGIN_FAILED, null)
-                        : failure);
+        if (failure instanceof AccessDeniedException && (loginOwnsNodes || lacksLogin)) {
+            String advice = loginOwnsNodes ? LOGIN_OWNS_NODES : "Before that, " + LOGIN_FAILED;
+            fail(new AccessDeniedException(failure.getMessage() + ". " + advice, null));
+        } else {
+            fail(failure);
+        }
     }
 
     private void open(SessionContext made, Duration granted) {
