@@ -51,7 +51,9 @@ public final class ClusterRecovery implements AutoCloseable {
         /** The cluster was already recovered from another member. */
         OUTDATED_SOURCE,
         /** Other members of the cluster still run. */
-        RUNNING_MEMBERS
+        RUNNING_MEMBERS,
+        /** The member's file {@code identity} is missing or damaged, so old members that return would not halt. */
+        MISSING_IDENTITY
     }
 
     /** The longest time for which a client of the old cluster can rely on a lease after that cluster has stopped. */
@@ -133,8 +135,8 @@ public final class ClusterRecovery implements AutoCloseable {
     }
 
     /**
-     * Checks that the directory has current data, and that no process listens at the address of a member. It cannot
-     * find a member that this machine does not reach.
+     * Checks that the directory has current data and the identity of its cluster, and that no process listens at the
+     * address of a member. It cannot find a member that this machine does not reach.
      *
      * @param accepts decides whether to continue despite a risk, and receives the finding as a sentence. A later check
      *     does not ask again about an accepted risk
@@ -150,6 +152,14 @@ public final class ClusterRecovery implements AutoCloseable {
         }
         if (lastWrite().isEmpty() && entries() == 0) {
             raise(accepts, Risk.EMPTY_SOURCE, directory + " has no entries");
+        }
+        if (recovery.lacksIdentity()) {
+            raise(
+                    accepts,
+                    Risk.MISSING_IDENTITY,
+                    "the file identity in " + directory + " is missing or damaged, so old members that return would not"
+                            + " halt, and two clusters would grant the same locks. Copy that file from another member,"
+                            + " or make sure that no old member can ever start with its data");
         }
         List<String> running = recovery.addresses().stream()
                 .filter(address -> PeerAddress.parse(address).acceptsConnections(PROBE_TIMEOUT))

@@ -36,8 +36,8 @@ final class RecoveryChecksTest {
     }
 
     private EnsembleDirectory directory() throws IOException {
-        EnsembleDirectory directory =
-                EnsembleDirectory.ofOneMember(new DirectoryDisks(data), 3, new UUID(1, 2), () -> true);
+        UUID cluster = UUID.nameUUIDFromBytes(new byte[] {1});
+        EnsembleDirectory directory = EnsembleDirectory.ofOneMember(new DirectoryDisks(data), 3, cluster, () -> true);
         directory.open();
         return directory;
     }
@@ -46,6 +46,7 @@ final class RecoveryChecksTest {
         try (EnsembleDirectory directory = directory();
                 StoredMember member = new StoredMember(directory, 2)) {
             directory.notePeers("shop", List.of());
+            directory.noteIdentity(-42);
             records.accept(member.lead(1));
         }
     }
@@ -123,6 +124,28 @@ final class RecoveryChecksTest {
             assertThatThrownBy(recovery::complete).hasMessageContaining("is over");
         }
         directory().close();
+    }
+
+    @Test
+    void missingIdentityNeedsItsOwnPermission() throws IOException {
+        writeOffset(0, WRITTEN);
+        Files.delete(data.resolve("identity"));
+        Files.delete(data.resolve("peers"));
+
+        try (ClusterRecovery recovery = ClusterRecovery.open(data, () -> WRITTEN)) {
+            assertThatThrownBy(() -> recovery.complete(Risk.RUNNING_MEMBERS))
+                    .hasMessageContainingAll("Copy that file from another member", "MISSING_IDENTITY");
+            assertThat(data).isDirectoryNotContaining("glob:**/{aside-*,generation}");
+            recovery.complete(Risk.MISSING_IDENTITY);
+        }
+    }
+
+    @Test
+    void damagedIdentityCountsAsMissing() throws IOException {
+        writeOffset(0, WRITTEN);
+        Files.writeString(data.resolve("identity"), "");
+
+        assertThatThrownBy(() -> recoverAt(WRITTEN)).hasMessageContaining("MISSING_IDENTITY");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.quorate.embedded.directories;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.embedded.ClusterRecovery;
 import io.quorate.embedded.internal.log.LogTool;
@@ -87,8 +88,18 @@ final class FileAdvice {
         }
         assertThat(message).contains("If no other member has data, delete this file");
         if (message.contains("quorate recover")) {
-            try (ClusterRecovery recovery = ClusterRecovery.open(directory)) {
+            recover(directory);
+        }
+    }
+
+    /** Recovers a directory. Its identity is missing only if an earlier repair found no member to copy it from. */
+    static void recover(Path directory) {
+        try (ClusterRecovery recovery = ClusterRecovery.open(directory)) {
+            if (Files.exists(directory.resolve("identity"))) {
                 recovery.complete();
+            } else {
+                assertThatThrownBy(recovery::complete).hasMessageContaining("MISSING_IDENTITY");
+                recovery.complete(ClusterRecovery.Risk.MISSING_IDENTITY);
             }
         }
     }

@@ -155,9 +155,7 @@ final class SeparateMembers implements AutoCloseable {
         close();
         List<Machine> lost =
                 members.values().stream().filter(each -> each.id() != survivor).toList();
-        try (ClusterRecovery recovery = ClusterRecovery.open(machine(survivor).directory())) {
-            recovery.complete();
-        }
+        FileAdvice.recover(machine(survivor).directory());
         start(machine(survivor), false);
         await(() -> member(survivor).isReady());
         for (Machine each : lost) {

@@ -31,7 +31,9 @@ public enum Doubt {
     /** The target has moved away. If it serves again while the new place does, a lock can have two holders. */
     MOVED_TARGET,
     /** Other members of the cluster to recover still run. */
-    RUNNING_MEMBERS;
+    RUNNING_MEMBERS,
+    /** The directory to recover lacks the identity of its cluster, so old members that return would not halt. */
+    MISSING_IDENTITY;
 
     /** Returns the name for the command line, such as {@code empty-source}. */
     public String label() {

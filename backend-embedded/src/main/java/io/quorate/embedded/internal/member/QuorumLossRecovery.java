@@ -54,6 +54,7 @@ public final class QuorumLossRecovery implements Closeable {
     private final int id;
     private final List<String> peers;
     private final boolean isOutdated;
+    private final boolean lacksIdentity;
     private StateMachine state = new StateMachine();
     private LogPoint end = LogPoint.GENESIS;
     private long lastChangeMillis;
@@ -68,6 +69,7 @@ public final class QuorumLossRecovery implements Closeable {
         this.id = present.size() == 1 ? present.get(0) : 1;
         this.peers = directory.peers();
         this.isOutdated = directory.isMarkedOutdated();
+        this.lacksIdentity = directory.lacksIdentity();
     }
 
     /** Locks a directory and reads it. It repairs the traces of a crash as a start does, and changes nothing else. */
@@ -155,6 +157,11 @@ public final class QuorumLossRecovery implements Closeable {
     /** Returns whether the member has learned that the cluster was recovered from another directory. */
     public boolean isOutdated() {
         return isOutdated;
+    }
+
+    /** Returns whether old members would take the recovered member for one of another cluster, and would not halt. */
+    public boolean lacksIdentity() {
+        return lacksIdentity;
     }
 
     /** Returns the number of nodes without the root. */

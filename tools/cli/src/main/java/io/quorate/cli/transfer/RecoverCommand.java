@@ -117,6 +117,7 @@ public final class RecoverCommand extends Subcommand implements Callable<Integer
             case EMPTY_SOURCE -> Doubt.EMPTY_SOURCE;
             case OUTDATED_SOURCE -> Doubt.OUTDATED_SOURCE;
             case RUNNING_MEMBERS -> Doubt.RUNNING_MEMBERS;
+            case MISSING_IDENTITY -> Doubt.MISSING_IDENTITY;
         };
     }
 
