@@ -33,6 +33,7 @@ public final class ZooKeeperPortOptions {
     private static final Pattern DIGEST = Pattern.compile("[^:]+:[A-Za-z0-9+/]{27}=");
 
     private final int maxRequestBytes;
+    private final boolean ownUserOnly;
     private final Optional<Set<String>> openPaths;
     private final Set<String> trustedSubjects;
     private final Optional<String> superSubject;
@@ -47,6 +48,7 @@ public final class ZooKeeperPortOptions {
                 maxRequestBytes >= MIN_REQUEST_BYTES && maxRequestBytes <= PortSettings.MAX_REQUEST_BYTES,
                 "maxRequestBytes must be " + MIN_REQUEST_BYTES + " to " + PortSettings.MAX_REQUEST_BYTES + ", not "
                         + maxRequestBytes);
+        this.ownUserOnly = from.ownUserOnly;
         this.openPaths = from.openPaths;
         for (String path : openPaths.orElse(Set.of())) {
             check(
@@ -102,6 +104,7 @@ public final class ZooKeeperPortOptions {
     public Builder toBuilder() {
         Builder builder = builder();
         builder.maxRequestBytes = maxRequestBytes;
+        builder.ownUserOnly = ownUserOnly;
         builder.openPaths = openPaths;
         builder.trustedSubjects = trustedSubjects;
         builder.superSubject = superSubject;
@@ -115,6 +118,11 @@ public final class ZooKeeperPortOptions {
     /** Returns the value of {@link Builder#maxRequestBytes}. */
     public int maxRequestBytes() {
         return maxRequestBytes;
+    }
+
+    /** Returns the value of {@link Builder#ownUserOnly}. */
+    public boolean ownUserOnly() {
+        return ownUserOnly;
     }
 
     /** Returns the value of {@link Builder#openPaths}. */
@@ -153,13 +161,15 @@ public final class ZooKeeperPortOptions {
 
     /** Returns the options in the form that the port's classes read. */
     PortSettings settings() {
-        return new PortSettings(maxRequestBytes, new PortAccess(openPaths, trustedSubjects, superSubject, superDigest));
+        return new PortSettings(
+                maxRequestBytes, new PortAccess(openPaths, trustedSubjects, superSubject, superDigest), ownUserOnly);
     }
 
     /** Returns the options without the digest of the super user. */
     @Override
     public String toString() {
         return "ZooKeeperPortOptions[maxRequestBytes=" + maxRequestBytes
+                + ", ownUserOnly=" + ownUserOnly
                 + ", openPaths=" + openPaths
                 + ", trustedSubjects=" + trustedSubjects
                 + ", superSubject=" + superSubject
@@ -173,6 +183,7 @@ public final class ZooKeeperPortOptions {
     public static final class Builder {
 
         private int maxRequestBytes = PortSettings.DEFAULT.maxRequestBytes();
+        private boolean ownUserOnly;
         private Optional<Set<String>> openPaths = Optional.empty();
         private Set<String> trustedSubjects = Set.of();
         private Optional<String> superSubject = Optional.empty();
@@ -189,6 +200,18 @@ public final class ZooKeeperPortOptions {
          */
         public Builder maxRequestBytes(int value) {
             this.maxRequestBytes = value;
+            return this;
+        }
+
+        /**
+         * Sets whether a port on the loopback interface admits only the processes of this process's user and of root;
+         * false by default. The port closes each other connection, and logs a warning at most once a minute.
+         *
+         * <p>This needs the table of sockets that Linux keeps in {@code /proc}. It has no effect on other systems, or
+         * on a port with TLS.
+         */
+        public Builder ownUserOnly(boolean value) {
+            this.ownUserOnly = value;
             return this;
         }
 

@@ -34,7 +34,8 @@ import org.slf4j.Logger;
  *
  * <p>One thread accepts connections and reads. It passes the requests to the ensemble's loop, which answers them. It
  * then runs that loop for a moment itself, which saves waking another thread. Any thread may call the public methods.
- * The lists of addresses and members do not change after the start.
+ * The lists of addresses and members do not change after the start. An {@link OwnUserGate} has a second thread, which
+ * begins the connections that it admits.
  */
 public final class PortServer implements AutoCloseable {
 
@@ -70,6 +71,10 @@ public final class PortServer implements AutoCloseable {
     private final ByteBuffer bytes = ByteBuffer.allocateDirect(READ_BYTES);
     private final Thread thread;
     private volatile boolean closed;
+
+    // Both are set before the port's thread starts, if the port checks its clients' users.
+    private @Nullable OwnUserGate gate;
+    private @Nullable Thread gateThread;
 
     private PortServer(
             ServedEnsemble ensemble, PortSettings settings, RandomGenerator random, @Nullable Supplier<SSLEngine> tls)
@@ -125,12 +130,26 @@ public final class PortServer implements AutoCloseable {
                 listen(ensemble.ids().get(i), wanted.get(i));
             }
             thread.setName("quorate-zookeeper-port-" + addresses.get(0).getPort());
+            if (settings.ownUserOnly() && tls == null) {
+                startGate(SocketTable.ofThisProcess());
+            }
             thread.start();
             return this;
         } catch (IOException | RuntimeException | Error e) {
             closeChannels();
             throw e;
         }
+    }
+
+    private void startGate(SocketTable table) throws IOException {
+        if (!table.isAvailable()) {
+            log.info("each user of this machine can use the ZooKeeper port, because the system lists no sockets");
+            return;
+        }
+        gate = new OwnUserGate(table, table.ownUser(), resources.limits());
+        gateThread = new Thread(gate, thread.getName() + "-users");
+        gateThread.setDaemon(true);
+        gateThread.start();
     }
 
     private void listen(int id, InetSocketAddress address) throws IOException {
@@ -246,7 +265,11 @@ public final class PortServer implements AutoCloseable {
                 if (channel == null) {
                     return;
                 }
-                begin(channel, clients);
+                if (gate == null) {
+                    begin(channel, clients);
+                } else {
+                    gate.submit(channel, () -> beginAdmitted(channel, clients));
+                }
             }
         } catch (ClosedChannelException e) {
             log.debug("the ZooKeeper port is closed", e);
@@ -262,6 +285,16 @@ public final class PortServer implements AutoCloseable {
         if (key.isValid()) {
             key.interestOps(SelectionKey.OP_ACCEPT);
             selector.wakeup();
+        }
+    }
+
+    /** Runs on the gate's thread. */
+    private void beginAdmitted(SocketChannel channel, MemberClients clients) {
+        try {
+            begin(channel, clients);
+            selector.wakeup();
+        } catch (IOException e) {
+            log.debug("the ZooKeeper port could not close a connection", e);
         }
     }
 
@@ -361,19 +394,28 @@ public final class PortServer implements AutoCloseable {
         if (Thread.currentThread() == thread) {
             return;
         }
+        join(thread);
+        ensemble.submit(() -> members.forEach(MemberClients::endAll));
+    }
+
+    private static void join(Thread other) {
         boolean interrupted = Thread.interrupted();
         try {
-            thread.join(JOIN_MILLIS);
+            other.join(JOIN_MILLIS);
         } catch (InterruptedException e) {
             interrupted = true;
         }
         if (interrupted) {
             Thread.currentThread().interrupt();
         }
-        ensemble.submit(() -> members.forEach(MemberClients::endAll));
     }
 
     private void closeChannels() {
+        if (gateThread != null) {
+            // The gate must register no channel after the loop below.
+            gateThread.interrupt();
+            join(gateThread);
+        }
         try {
             for (SelectionKey key : selector.keys()) {
                 key.channel().close();

@@ -6,12 +6,13 @@ package io.quorate.embedded.internal.zookeeper;
  *
  * @param maxRequestBytes the size of the largest frame that a client may send
  * @param access which client may use which nodes
+ * @param ownUserOnly whether a port on the loopback interface admits only this process's user and root
  */
-public record PortSettings(int maxRequestBytes, PortAccess access) {
+public record PortSettings(int maxRequestBytes, PortAccess access, boolean ownUserOnly) {
 
     /** The upper bound of {@link #maxRequestBytes}, and ZooKeeper's default. */
     public static final int MAX_REQUEST_BYTES = 1_048_575;
 
     /** The settings of a port without options. */
-    public static final PortSettings DEFAULT = new PortSettings(MAX_REQUEST_BYTES, PortAccess.DEFAULT);
+    public static final PortSettings DEFAULT = new PortSettings(MAX_REQUEST_BYTES, PortAccess.DEFAULT, false);
 }

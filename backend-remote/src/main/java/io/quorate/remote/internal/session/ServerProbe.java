@@ -74,7 +74,9 @@ record ServerProbe(
 
     private static String closed(boolean isSecure) {
         return "does not answer as a ZooKeeper server; check the port, maxClientCnxns, and whether it "
-                + (isSecure ? "uses TLS and trusts this client's certificate" : "expects TLS");
+                + (isSecure
+                        ? "uses TLS and trusts this client's certificate"
+                        : "expects TLS or is another user's quorate serve without --all-users");
     }
 
     private static Socket secured(Socket plain, HostAndPort server, ZKClientConfig client)

@@ -10,6 +10,7 @@ import io.quorate.embedded.EnsembleMember;
 import io.quorate.embedded.MemberOptions;
 import io.quorate.embedded.MemberStatus;
 import io.quorate.embedded.ZooKeeperPort;
+import io.quorate.embedded.ZooKeeperPortOptions;
 import io.quorate.inspector.Inspector;
 import io.quorate.inspector.InspectorOptions;
 import java.io.IOException;
@@ -50,6 +51,12 @@ public final class ServeCommand extends Subcommand implements Callable<Integer> 
             defaultValue = "2181",
             description = "The port for clients, unless the settings have one. The default is ${DEFAULT-VALUE}.")
     private int port;
+
+    @Option(
+            names = "--all-users",
+            description = "Lets each user of this machine read and change all data through --port."
+                    + " On Linux, the default is only this user and root.")
+    private boolean allUsers;
 
     @Option(
             names = "--inspector-port",
@@ -93,7 +100,7 @@ public final class ServeCommand extends Subcommand implements Callable<Integer> 
         }
         parent.announce("directory " + data.toAbsolutePath());
         try (EmbeddedEnsemble ensemble = EmbeddedEnsemble.durable(data, 1).start();
-                ZooKeeperPort clients = ensemble.openZooKeeperPort(port);
+                ZooKeeperPort clients = ensemble.openZooKeeperPort(restrict(ZooKeeperPortOptions.defaults()), port);
                 Quorate quorate = Quorate.open(ensemble.backend());
                 Inspector inspector = inspect(quorate)) {
             announce(clients.connectString(), inspector);
@@ -107,7 +114,10 @@ public final class ServeCommand extends Subcommand implements Callable<Integer> 
         MemberOptions options = config.load(parent.environment());
         parent.announce("cluster " + options.cluster() + ", directory " + options.directory());
         if (options.zooKeeperPort().isEmpty() && options.zooKeeperTlsAddress().isEmpty()) {
-            options = options.toBuilder().zooKeeperPort(port).build();
+            options = options.toBuilder()
+                    .zooKeeperPort(port)
+                    .zooKeeperOptions(restrict(options.zooKeeperOptions()))
+                    .build();
         }
         try (EnsembleMember member = EnsembleMember.of(options);
                 MonitorPort monitor = monitorAddress == null ? null : MonitorPort.open(monitorAddress, member);
@@ -126,6 +136,11 @@ public final class ServeCommand extends Subcommand implements Callable<Integer> 
             // A signal has arrived.
             return 0;
         }
+    }
+
+    /** Returns the options of a port that no setting has asked for. */
+    private ZooKeeperPortOptions restrict(ZooKeeperPortOptions options) {
+        return options.toBuilder().ownUserOnly(!allUsers).build();
     }
 
     private Inspector inspect(Quorate quorate) throws IOException {
