@@ -20,6 +20,9 @@ import java.util.function.Consumer;
  * <p><b>Close the lease even if it is lost.</b> Otherwise other clients may have to wait for the lock until your
  * session ends. There is one safeguard: if the thread that acquired the lease sees {@link #isHeld()} return false, the
  * client releases the lock 10 seconds later.
+ *
+ * <p>With the Spring Boot starter, an exclusive lock outlasts its lease until the caller's transaction has ended. See
+ * {@link Acquirable}.
  */
 public interface LockLease extends Lease, AutoCloseable {
 

@@ -18,15 +18,17 @@ import java.util.function.Consumer;
 /**
  * The lease of one re-entrant call on one lock. The nested calls of a thread each have a lease, and share one ticket
  * (queue entry) with its token. Closing the last lease releases the ticket, so an inner call cannot release the lock of
- * an outer one. Safe for use by many threads.
+ * an outer one. A transaction keeps a lock with one more such lease; see {@link KeptLock}. Safe for use by many
+ * threads.
  */
 final class ReentrantLease extends ForwardingLease implements TicketLease {
 
     /** The counts of the open leases of one ticket. */
-    private record Counts(AtomicInteger all, AtomicInteger exclusive) {}
+    private record Counts(AtomicInteger all, AtomicInteger exclusive, AtomicInteger kept) {}
 
     private final GrantedTicket grantedTicket;
     private final Counts counts;
+    private final boolean isKept;
     private final AtomicBoolean isExclusive;
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
@@ -42,27 +44,61 @@ final class ReentrantLease extends ForwardingLease implements TicketLease {
     /** Whether this lease was the last one, so that its release includes that of the ticket. */
     private volatile boolean wasLast;
 
+    /** Runs once on the thread that closes or downgrades this lease, while the ticket still excludes all others. */
+    volatile Runnable beforeExclusionEnds = () -> {};
+
     /** Creates the first lease of a ticket. */
     ReentrantLease(GrantedTicket grantedTicket, Mode mode, Consumer<ReentrantLease> disown) {
-        this(grantedTicket, new Counts(new AtomicInteger(), new AtomicInteger()), mode, disown);
-        grantedTicket.endsWithCall = true;
+        this(
+                grantedTicket,
+                new Counts(new AtomicInteger(), new AtomicInteger(), new AtomicInteger()),
+                mode,
+                false,
+                disown);
     }
 
-    private ReentrantLease(GrantedTicket grantedTicket, Counts counts, Mode mode, Consumer<ReentrantLease> disown) {
+    private ReentrantLease(
+            GrantedTicket grantedTicket, Counts counts, Mode mode, boolean isKept, Consumer<ReentrantLease> disown) {
         super(grantedTicket.description(), grantedTicket);
         this.grantedTicket = grantedTicket;
         this.counts = counts;
+        this.isKept = isKept;
         this.isExclusive = new AtomicBoolean(mode == Mode.EXCLUSIVE);
         this.disown = disown;
         counts.all().incrementAndGet();
         if (mode == Mode.EXCLUSIVE) {
             counts.exclusive().incrementAndGet();
         }
+        if (isKept) {
+            counts.kept().incrementAndGet();
+        }
     }
 
     /** Returns a further lease of the same ticket. */
-    ReentrantLease nested(Mode mode) {
-        return new ReentrantLease(grantedTicket, counts, mode, disown);
+    ReentrantLease nested(Mode mode, Consumer<ReentrantLease> onDisown) {
+        return new ReentrantLease(grantedTicket, counts, mode, false, onDisown);
+    }
+
+    /** Returns a further, exclusive lease of the same ticket for a transaction. */
+    ReentrantLease kept(Consumer<ReentrantLease> onDisown) {
+        return new ReentrantLease(grantedTicket, counts, Mode.EXCLUSIVE, true, onDisown);
+    }
+
+    /** Sets {@link GrantedTicket#endsWithCall}, unless another user of the ticket has decided that. */
+    void endsWithCall(boolean value) {
+        if (counts.all().get() - counts.kept().get() == 1) {
+            grantedTicket.endsWithCall = value;
+        }
+    }
+
+    /** Returns whether the ticket has an open lease that does not belong to a transaction. */
+    boolean isTicketInUse() {
+        return counts.all().get() > counts.kept().get();
+    }
+
+    /** Returns how many open leases of the ticket conflict with a mode. */
+    int conflictsWith(Mode mode) {
+        return (mode == Mode.EXCLUSIVE ? counts.all() : counts.exclusive()).get();
     }
 
     /** Returns whether this lease or another one of its ticket excludes all other clients. */
@@ -139,6 +175,10 @@ final class ReentrantLease extends ForwardingLease implements TicketLease {
         return grantedTicket.exactGuard();
     }
 
+    boolean isTicketLost() {
+        return !grantedTicket.isProven();
+    }
+
     boolean keepsTicket() {
         return grantedTicket.keepsTicket();
     }
@@ -162,6 +202,7 @@ final class ReentrantLease extends ForwardingLease implements TicketLease {
 
     private void endExclusion() {
         if (isExclusive.getAndSet(false)) {
+            beforeExclusionEnds.run();
             counts.exclusive().decrementAndGet();
         }
     }
@@ -187,6 +228,9 @@ final class ReentrantLease extends ForwardingLease implements TicketLease {
             }
             endExclusion();
             disown();
+            if (isKept) {
+                counts.kept().decrementAndGet();
+            }
             wasLast = counts.all().decrementAndGet() == 0;
         }
         return wasLast;

@@ -14,12 +14,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Records which threads own which locks of one client. All re-entrant forms share this record: {@code run},
  * {@code call}, the {@link JavaLockView} and Spring's {@code @Locked}. A lease from {@code acquire} is not in it,
  * because it may move to another thread.
+ *
+ * <p>It also records the locks that the transactions of a thread keep. Each blocking form, even {@code acquire}, enters
+ * such a lock again while it is <i>idle</i>, which means that no other lease of its ticket conflicts with the call.
  *
  * <p>The methods concern the calling thread. Any thread may close a {@link ReentrantLease}, which removes it.
  */
@@ -29,6 +34,9 @@ final class ThreadHolds {
 
     /** The open leases of each thread on each lock, the innermost first. They share one ticket. */
     private final Map<Owner, Deque<ReentrantLease>> leases = new ConcurrentHashMap<>();
+
+    /** The leases with which the transactions of each thread keep each lock. */
+    private final Map<Owner, Deque<ReentrantLease>> kept = new ConcurrentHashMap<>();
 
     /** The leases for which {@code unlock} has yet to be called on each side of a lock, the innermost first. */
     private final Map<Mode, Map<Owner, Deque<LockLease>>> javaLocks =
@@ -45,9 +53,18 @@ final class ThreadHolds {
      * @throws IllegalStateException if it asks for writing where it only reads
      */
     Map<Key, ReentrantLease> outer(TicketSpec spec) {
+        return shared(spec, queue -> owned(queue, spec.mode()));
+    }
+
+    /** Returns the leases that {@code acquire} shares. Otherwise like {@link #outer}. */
+    Map<Key, ReentrantLease> idle(TicketSpec spec) {
+        return shared(spec, queue -> idle(queue, spec.mode()));
+    }
+
+    private static Map<Key, ReentrantLease> shared(TicketSpec spec, Function<Key, @Nullable ReentrantLease> ofQueue) {
         Map<Key, ReentrantLease> found = new HashMap<>();
         for (Key queue : spec.queues()) {
-            ReentrantLease outer = innermost(leases, queue);
+            ReentrantLease outer = ofQueue.apply(queue);
             if (outer != null) {
                 outer.ensureHeld();
                 refuseUpgrade(spec, outer);
@@ -58,7 +75,31 @@ final class ThreadHolds {
     }
 
     boolean owns(Key queue) {
-        return innermost(leases, queue) != null;
+        return owned(queue, Mode.EXCLUSIVE) != null;
+    }
+
+    private @Nullable ReentrantLease owned(Key queue, Mode mode) {
+        ReentrantLease running = innermost(leases, queue);
+        return running != null ? running : idle(queue, mode);
+    }
+
+    private @Nullable ReentrantLease idle(Key queue, Mode mode) {
+        Deque<ReentrantLease> own = kept.get(new Owner(Thread.currentThread(), queue));
+        ReentrantLease newest = own == null ? null : own.peek();
+        if (own == null || newest == null) {
+            return null;
+        }
+        long ofTicket =
+                own.stream().filter(each -> each.token() == newest.token()).count();
+        return newest.conflictsWith(mode) == ofTicket ? newest : null;
+    }
+
+    /** Returns a further lease of a ticket for a transaction of this thread. */
+    ReentrantLease keep(Key queue, ReentrantLease lease) {
+        Owner owner = new Owner(Thread.currentThread(), queue);
+        ReentrantLease further = lease.kept(ended -> remove(kept, owner, ended));
+        push(kept, owner, further);
+        return further;
     }
 
     /** Throws if this thread would wait for a lease that only it can make available. */
@@ -85,19 +126,25 @@ final class ThreadHolds {
     /**
      * Adds one lease for each queue, and returns them in the order of the queues.
      *
-     * @param outer the result of {@link #outer}
+     * @param outer the result of {@link #outer} or {@link #idle(TicketSpec)}
      * @param granted the granted tickets of the other queues, in their order
+     * @param belongsToThread false for the leases of {@code acquire}
      */
-    List<ReentrantLease> add(TicketSpec spec, Map<Key, ReentrantLease> outer, List<GrantedTicket> granted) {
+    List<ReentrantLease> add(
+            TicketSpec spec, Map<Key, ReentrantLease> outer, List<GrantedTicket> granted, boolean belongsToThread) {
         List<ReentrantLease> added = new ArrayList<>(spec.queues().size());
         Iterator<GrantedTicket> next = granted.iterator();
         for (Key queue : spec.queues()) {
             Owner owner = new Owner(Thread.currentThread(), queue);
+            Consumer<ReentrantLease> disown = ended -> remove(leases, owner, ended);
             ReentrantLease shared = outer.get(queue);
             ReentrantLease lease = shared != null
-                    ? shared.nested(spec.mode())
-                    : new ReentrantLease(next.next(), spec.mode(), ended -> remove(leases, owner, ended));
-            push(leases, owner, lease);
+                    ? shared.nested(spec.mode(), disown)
+                    : new ReentrantLease(next.next(), spec.mode(), disown);
+            lease.endsWithCall(belongsToThread);
+            if (belongsToThread) {
+                push(leases, owner, lease);
+            }
             added.add(lease);
         }
         return added;

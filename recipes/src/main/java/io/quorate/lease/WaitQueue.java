@@ -92,9 +92,13 @@ public class WaitQueue implements Acquirable<LockLease>, Contended {
     }
 
     private WaitQueue(RecipeContext context, TicketSpec spec) {
+        this(context, spec, new QueueAcquirable<>(context, spec, grantedTickets -> grantedTickets.get(0)));
+    }
+
+    private WaitQueue(RecipeContext context, TicketSpec spec, QueueAcquirable<LockLease> acquirable) {
         this.context = context;
         this.spec = spec;
-        this.acquirable = new QueueAcquirable<>(context, spec, grantedTickets -> grantedTickets.get(0));
+        this.acquirable = acquirable;
     }
 
     /**
@@ -182,7 +186,15 @@ public class WaitQueue implements Acquirable<LockLease>, Contended {
         return acquirable.tryHold(atMost);
     }
 
-    /** Returns whether a re-entrant call of this thread holds this queue, or has held it until a loss. */
+    /**
+     * Returns a view whose own methods ignore {@link CallerTransactions}, for a framework with its own rule for the end
+     * of a hold. Views that are derived from it follow transactions again.
+     */
+    public final WaitQueue ignoringTransactions() {
+        return new WaitQueue(context, spec, acquirable.ignoringTransactions());
+    }
+
+    /** Returns whether a re-entrant call or a transaction of this thread holds this queue, or did until a loss. */
     public final boolean isOwnedByCurrentThread() {
         return ThreadHolds.of(context).owns(queue());
     }

@@ -9,6 +9,7 @@ import io.quorate.lease.Contender;
 import io.quorate.lease.ForwardingLease;
 import io.quorate.lease.Lease;
 import io.quorate.lease.LockLease;
+import io.quorate.lease.WaitQueue;
 import io.quorate.lock.DistributedLock;
 import io.quorate.recipe.RecipeKeys;
 import io.quorate.recipe.RecipeRoots;
@@ -89,7 +90,8 @@ public final class QuorateLockProvider implements ExtensibleLockProvider {
 
     private Optional<SimpleLock> acquire(LockConfiguration configuration) throws InterruptedException {
         DistributedLock lock = quorate.lock(PREFIX + configuration.getName());
-        Optional<LockLease> lease = lock.tryAcquire();
+        // ShedLock decides when the lock ends, whatever transaction the task has.
+        Optional<LockLease> lease = ((WaitQueue) lock).ignoringTransactions().tryAcquire();
         if (lease.isEmpty()) {
             return Optional.empty();
         }

@@ -8,6 +8,8 @@ import io.quorate.lease.Lease;
 import io.quorate.postgres.PostgresFence;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
+import java.util.function.Function;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.UncategorizedSQLException;
@@ -46,6 +48,7 @@ public final class TransactionFence {
     private final Protection fence;
     private final DataSource dataSource;
     private volatile Runnable afterRefusedCommit = () -> {};
+    private volatile Function<Lease, List<Lease>> standIns = List::of;
 
     /**
      * Creates a fence for the transactions on a data source. Declare your own fence as a bean if you want to use
@@ -77,9 +80,15 @@ public final class TransactionFence {
         afterRefusedCommit = requireNonNull(action, "action");
     }
 
+    /** Sets the starter's function that finds the leases with which a transaction keeps the locks of a closed lease. */
+    @ForAuthors
+    public void replaceClosedLeases(Function<Lease, List<Lease>> function) {
+        standIns = requireNonNull(function, "function");
+    }
+
     /**
      * Protects the transaction of the calling thread. Acquire the lease before the transaction begins, and release it
-     * after the transaction has ended.
+     * after the transaction has ended. A lock that you take inside the transaction is fenced without this call.
      *
      * <p>If the lease ends between this call and the commit, Spring rolls the transaction back, and the attempt to
      * commit throws {@link OwnershipLostException}. If the lease ends while the commit is under way, the commit throws
@@ -140,7 +149,9 @@ public final class TransactionFence {
 
         void run() {
             try {
-                check(lease);
+                // If the lock was taken inside the transaction, it outlasts the lease that the user has closed.
+                (lease.state() == Lease.State.RELEASED ? standIns.apply(lease) : List.of(lease))
+                        .forEach(TransactionFence.this::check);
             } catch (RuntimeException e) {
                 failure = e;
                 throw e;

@@ -6,6 +6,7 @@ import io.quorate.BackendUnavailableException;
 import io.quorate.InvalidKeyException;
 import io.quorate.OwnershipLostException;
 import io.quorate.Quorate;
+import io.quorate.lease.WaitQueue;
 import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
@@ -96,7 +97,9 @@ public final class QuorateLockRegistry implements LockRegistry<Lock> {
     }
 
     private LockReference create(String name) {
-        return new LockReference(name, quorate.lock(name).asJavaLock(), unused);
+        // As with Spring Integration's own registries, unlock releases the lock even inside a transaction.
+        WaitQueue lock = ((WaitQueue) quorate.lock(name)).ignoringTransactions();
+        return new LockReference(name, lock.asJavaLock(), unused);
     }
 
     /** Returns how many locks the registry knows. */

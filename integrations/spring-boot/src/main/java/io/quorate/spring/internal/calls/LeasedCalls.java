@@ -1,6 +1,7 @@
 package io.quorate.spring.internal.calls;
 
 import io.quorate.Quorate;
+import io.quorate.Subscription;
 import io.quorate.job.JobRun;
 import io.quorate.leader.Leadership;
 import io.quorate.lease.Lease;
@@ -42,7 +43,7 @@ public final class LeasedCalls {
         this.client = SingletonSupplier.of(() -> beans.getBean(Quorate.class));
         this.current = current;
         transactions = isPresent("org.springframework.transaction.TransactionManager")
-                ? new Transactions(beans, client, current::all)
+                ? new Transactions(client, current::all)
                 : null;
     }
 
@@ -101,6 +102,11 @@ public final class LeasedCalls {
         }
     }
 
+    /** See {@link Transactions#onOwnCommit}. */
+    Subscription onOwnCommit(Method method, Class<?> type, Runnable action) {
+        return transactions == null ? () -> {} : transactions.onOwnCommit(method, type, action);
+    }
+
     /** Called when a method has ended. Runs the release after the caller's transaction, or at once if there is none. */
     void afterTransaction(Method method, ThreadLeases.Hold hold, Runnable release) {
         hold.methodReturned();
@@ -109,7 +115,7 @@ public final class LeasedCalls {
         }
     }
 
-    /** Checks the leases before each commit, if the bean is a transaction manager. */
+    /** Checks the leases before each commit, if the bean is a transaction manager or a client. */
     public void fence(Object bean) {
         if (transactions != null) {
             transactions.fence(bean);

@@ -3,6 +3,9 @@ package io.quorate.spring.internal.calls;
 import io.quorate.Key;
 import io.quorate.LockBusyException;
 import io.quorate.Quorate;
+import io.quorate.Subscription;
+import io.quorate.lease.BlockingRun;
+import io.quorate.lease.CallerTransactions;
 import io.quorate.lease.Lease;
 import io.quorate.lease.LockLease;
 import io.quorate.lease.WaitQueue;
@@ -12,6 +15,7 @@ import io.quorate.spring.LeaderOnly;
 import io.quorate.spring.Locked;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
+import java.lang.reflect.UndeclaredThrowableException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -38,13 +42,14 @@ import org.springframework.util.ReflectionUtils;
  * Intercepts one {@link Locked} method. A blocking call acquires the lock on the caller's thread, unless that thread
  * holds it already. It releases the lock after the method, or else after the caller's transaction. If the lock stays
  * busy, the call runs the fallback or throws {@link LockBusyException}.
+ *
+ * <p>As with {@code run}, a loss interrupts the method and fails the call. That ends when the method's own transaction
+ * has committed, because the caller would otherwise repeat the work.
  */
 final class LockedMethod implements MethodInterceptor {
 
-    /** The default wait time adds this to the session timeout, because a backend notices an expiry late. */
-    private static final Duration EXPIRY_MARGIN = Duration.ofSeconds(5);
-
     private final Method method;
+    private final Class<?> type;
     private final LockName lockName;
     private final Supplier<Duration> waitTime;
     private final @Nullable Method fallback;
@@ -53,12 +58,13 @@ final class LockedMethod implements MethodInterceptor {
 
     LockedMethod(Locked annotation, Method method, Class<?> type, Attributes attributes, LeasedCalls calls) {
         this.method = method;
+        this.type = type;
         this.calls = calls;
         this.client = calls::client;
         this.lockName = new LockName(attributes.template(annotation.value()), method, attributes.beans());
         if (annotation.waitTime().isEmpty()) {
             this.waitTime =
-                    () -> client.get().context().sessionOptions().timeout().plus(EXPIRY_MARGIN);
+                    () -> CallerTransactions.defaultWaitTime(client.get().context());
         } else {
             Duration chosen = attributes.value("waitTime", annotation.waitTime(), Duration.class);
             Assert.isTrue(!chosen.isNegative(), "waitTime must not be negative");
@@ -99,25 +105,47 @@ final class LockedMethod implements MethodInterceptor {
         if (outer.isPresent()) {
             // Asynchronous work owns its lease, and releases it.
             outer.get().ensureHeld();
-            return proceed(call, outer.get(), key, () -> {});
+            BlockingRun run = new BlockingRun(quorate.context());
+            ThreadLeases.Hold hold = calls.current().hold(outer.get(), key);
+            try {
+                return run.callAsPart(outer.get(), lease -> proceed(call, lease, run))
+                        .value();
+            } finally {
+                calls.afterTransaction(method, hold, hold::end);
+            }
         }
-        WaitQueue lock = (WaitQueue) quorate.lock(name);
+        // The method's own propagation decides whether the caller's transaction keeps the lock.
+        WaitQueue lock = ((WaitQueue) quorate.lock(name)).ignoringTransactions();
         if (!lock.isOwnedByCurrentThread()) {
             calls.beforeLock(method);
         }
         Optional<LockLease> lease = hold(lock);
-        return lease.isEmpty() ? busy(call, name) : proceed(call, lease.get(), key, lease.get()::close);
+        return lease.isEmpty() ? busy(call, name) : runAndRelease(call, lease.get(), key);
     }
 
-    private @Nullable Object proceed(MethodInvocation call, Lease lease, Key key, Runnable release) throws Throwable {
+    private @Nullable Object runAndRelease(MethodInvocation call, LockLease lease, Key key) throws Exception {
+        BlockingRun run = new BlockingRun(client.get().context());
         ThreadLeases.Hold hold = calls.current().hold(lease, key);
+        Runnable release = () -> calls.afterTransaction(method, hold, () -> {
+            hold.end();
+            lease.close();
+        });
+        return run.call(lease, held -> proceed(call, held, run), release).value();
+    }
+
+    /** Hides a result from {@link BlockingRun}, which refuses a future even if the declared type is {@code Object}. */
+    private record Result(@Nullable Object value) {}
+
+    private Result proceed(MethodInvocation call, Lease lease, BlockingRun run) throws Exception {
+        Subscription commit = calls.onOwnCommit(method, type, run::settle);
         try {
-            return LeasedCalls.proceed(call, method, lease);
+            return new Result(LeasedCalls.proceed(call, method, lease));
+        } catch (Exception | Error e) {
+            throw e;
+        } catch (Throwable e) {
+            throw new UndeclaredThrowableException(e);
         } finally {
-            calls.afterTransaction(method, hold, () -> {
-                hold.end();
-                release.run();
-            });
+            commit.close();
         }
     }
 

@@ -1,7 +1,5 @@
 package io.quorate.spring.internal.transactions;
 
-import io.quorate.spring.Locked;
-import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -12,8 +10,8 @@ import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Handles two sources of old data before a {@link Locked} method runs: it clears the local cache of a MyBatis session,
- * and refuses a transaction whose snapshot is older than the lock. Spring binds both to the thread.
+ * Handles two sources of old data before code runs under a lock: it clears the local cache of a MyBatis session, and
+ * refuses a transaction whose snapshot is older than the lock. Spring binds both to the thread.
  */
 final class EarlierReads {
 
@@ -29,14 +27,18 @@ final class EarlierReads {
         }
     }
 
-    /** Throws if a transaction of this thread may read from a snapshot that it has already taken. */
-    void requireNoSnapshot(Method method) {
+    /**
+     * Throws if a transaction of this thread may read from a snapshot that it has already taken.
+     *
+     * @param call the method or the lock, for the message
+     * @param remedy tells the user how to take the lock first
+     */
+    void requireNoSnapshot(String call, String remedy) {
         if (hasJdbc && Snapshots.anyTaken()) {
             StaleReadException refusal = new StaleReadException(
-                    method,
-                    "the caller's transaction runs above READ COMMITTED, so its snapshot"
-                            + " is older than the lock; put @Locked on the method that begins the transaction, or use"
-                            + " Isolation.READ_COMMITTED there");
+                    call,
+                    "the caller's transaction runs above READ COMMITTED, so its snapshot is older than the lock; "
+                            + remedy + ", or use Isolation.READ_COMMITTED there");
             refusal.failTransaction();
             throw refusal;
         }

@@ -2,7 +2,6 @@ package io.quorate.spring.internal.transactions;
 
 import static io.quorate.internal.Printable.printable;
 
-import java.lang.reflect.Method;
 import org.springframework.dao.ConcurrencyFailureException;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -12,9 +11,8 @@ final class StaleReadException extends ConcurrencyFailureException {
 
     private static final long serialVersionUID = 1L;
 
-    StaleReadException(Method method, String reason) {
-        super(printable("the @Locked method " + method.getDeclaringClass().getSimpleName() + "." + method.getName()
-                + " is refused: " + reason));
+    StaleReadException(String call, String reason) {
+        super(printable(call + " is refused: " + reason));
     }
 
     /** Fails the commit of the caller's transaction, even if the caller catches this exception. */

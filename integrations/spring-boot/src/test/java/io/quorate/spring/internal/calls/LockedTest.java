@@ -120,13 +120,16 @@ final class LockedTest {
 
     @Test
     void nestedCallSharesTheLease() {
-        orders.pay(new Order(42), () -> {
+        Runnable work = () -> {
             assertThat(((Lease) orders.ship(null, "42")).token())
                     .isEqualTo(current.lock().token());
             assertThat(current.lock().isHeld()).isTrue();
             ((TicketLease) current.lock()).lose(Lease.LossCause.ENTRY_DELETED);
             assertThatThrownBy(() -> orders.ship(null, "42")).isInstanceOf(OwnershipLostException.class);
-        });
+        };
+        assertThatThrownBy(() -> orders.pay(new Order(42), work))
+                .isInstanceOf(OwnershipLostException.class)
+                .hasNoSuppressedExceptions();
         assertThatThrownBy(current::lock).hasMessageContaining("no @Locked method");
     }
 

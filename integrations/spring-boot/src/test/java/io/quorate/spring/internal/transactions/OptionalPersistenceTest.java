@@ -2,7 +2,6 @@ package io.quorate.spring.internal.transactions;
 
 import static org.springframework.test.util.ReflectionTestUtils.invokeMethod;
 
-import java.lang.reflect.Method;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.BeanUtils;
 import org.springframework.boot.test.context.FilteredClassLoader;
@@ -26,9 +25,8 @@ final class OptionalPersistenceTest {
                 }
             };
             Object reads = BeanUtils.instantiateClass(starter.loadClass(EarlierReads.class.getName()));
-            Method method = Object.class.getMethod("toString");
 
-            invokeMethod(reads, "requireNoSnapshot", method);
+            invokeMethod(reads, "requireNoSnapshot", "the call", "the remedy");
             invokeMethod(reads, "clearCaches");
         }
     }

@@ -12,6 +12,7 @@ import io.quorate.OwnershipLostException;
 import io.quorate.Quorate;
 import io.quorate.lease.Lease;
 import io.quorate.lease.LockLease;
+import io.quorate.lease.TicketLease;
 import io.quorate.postgres.PostgresBackend;
 import io.quorate.postgres.PostgresFence;
 import io.quorate.spi.Backend;
@@ -195,7 +196,7 @@ final class PostgresTest {
         try (ConfigurableApplicationContext context = start(List.of(Invoices.class))) {
             Quorate quorate = context.getBean(Quorate.class);
             List<Consumer<LockLease>> losses = List.of(
-                    LockLease::close,
+                    lease -> ((TicketLease) lease).lose(Lease.LossCause.ENTRY_DELETED),
                     lease -> SERVER.query(
                             "select quorate.delete_key('" + lease.guard().key() + "')"));
 
