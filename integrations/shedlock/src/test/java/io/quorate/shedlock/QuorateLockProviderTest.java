@@ -9,6 +9,7 @@ import io.quorate.Commit;
 import io.quorate.CommitFailedException;
 import io.quorate.Key;
 import io.quorate.Quorate;
+import io.quorate.lease.CallerTransactions;
 import io.quorate.lease.Lease;
 import io.quorate.testing.junit.Faults;
 import io.quorate.testing.junit.QuorateTest;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.support.LockException;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 
 /** Tests what the contract of ShedLock leaves open. These tests run on the oldest supported version, too. */
@@ -40,6 +42,15 @@ final class QuorateLockProviderTest {
 
         // Two hours later.
         faults.heal();
+        assertUnlocked(ben);
+    }
+
+    @Test
+    void lockIgnoresTheCallersTransaction(Quorate ana, Quorate ben) {
+        CallerTransactions.of(ana.context()).connect(() -> Assertions.fail("asked for the transaction"));
+
+        lock(ana, HOUR, Duration.ZERO).orElseThrow().unlock();
+
         assertUnlocked(ben);
     }
 

@@ -9,6 +9,7 @@ import io.quorate.OwnershipLostException;
 import io.quorate.Quorate;
 import io.quorate.TimeoutExceededException;
 import io.quorate.embedded.EmbeddedEnsemble;
+import io.quorate.lease.CallerTransactions;
 import io.quorate.testing.junit.Faults;
 import io.quorate.testing.junit.QuorateTest;
 import java.time.Duration;
@@ -18,6 +19,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Lock;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
 
@@ -51,6 +53,18 @@ final class QuorateLockRegistryTest {
         lock.unlock();
 
         assertThat(other.obtain("orders").tryLock(HOUR, TimeUnit.MILLISECONDS)).isTrue();
+        other.obtain("orders").unlock();
+    }
+
+    @Test
+    void lockIgnoresTheCallersTransaction(Quorate ana) {
+        CallerTransactions.of(ana.context()).connect(() -> Assertions.fail("asked for the transaction"));
+        Lock lock = new QuorateLockRegistry(ana).obtain("orders");
+
+        lock.lock();
+        lock.unlock();
+
+        assertThat(other.obtain("orders").tryLock()).isTrue();
         other.obtain("orders").unlock();
     }
 
