@@ -6,8 +6,10 @@ import io.quorate.job.JobSnapshot.ScheduleText;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class DeployedSchedule {
 
+    /** Enough to notice even a random choice between two times. */
+    private static final int PROBES = 16;
+
     private final Schedule schedule;
     private final Fingerprints fingerprints;
     private volatile @Nullable Instant startedAt;
@@ -29,6 +34,27 @@ final class DeployedSchedule {
     DeployedSchedule(Schedule schedule) {
         this.schedule = schedule;
         this.fingerprints = new Fingerprints(schedule);
+    }
+
+    /**
+     * Refuses a schedule that reads a clock or a random number. Each instance would compute other due times, so the job
+     * would repeat runs or miss them. Any thread may call this method.
+     */
+    static void refuseVarying(String job, Schedule schedule, Instant now) {
+        Set<Optional<Instant>> answers = new HashSet<>();
+        try {
+            for (int i = 0; i < PROBES; i++) {
+                answers.add(schedule.next(now));
+            }
+        } catch (Throwable e) {
+            // The failure may be temporary. The running job reports it, and asks again.
+            return;
+        }
+        if (answers.size() > 1) {
+            throw new IllegalArgumentException(printable("the schedule of scheduled job '" + job
+                    + "' returns different due times for the same instant, but must depend only on its argument;"
+                    + " compute the time from that argument, and put a random delay into the task"));
+        }
     }
 
     /**

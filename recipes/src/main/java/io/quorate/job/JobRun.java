@@ -11,6 +11,11 @@ import java.time.Instant;
  * another instance may start a later run while your task is still running. To keep your old task from overwriting that
  * run's data, add the {@link #guard()} to your Quorate commits, or let your database check the fencing
  * {@link #token()}.
+ *
+ * <p>Your task may return early when {@link #shouldStop()} is true. The run then counts as stopped, and not as
+ * successful. The same applies if the task has seen {@code isHeld()} return false, or if one of its {@code onStop} or
+ * {@code onLost} callbacks or the stop action of its {@link io.quorate.lease.StoppableFuture} has run. An interrupt
+ * alone does not count, because the task may have finished its work in spite of it.
  */
 public interface JobRun extends Leadership {
 

@@ -58,11 +58,13 @@ public record JobSnapshot(
     public enum Outcome {
         /** It is in progress. */
         RUNNING,
-        /** The task has returned. */
+        /** The task has returned, and had not learned of a request to stop. */
         SUCCEEDED,
         /** The task has thrown an exception. */
         FAILED,
-        /** The task was asked to stop, and gave up. */
+        /**
+         * The task was asked to stop, and then threw an exception, or {@linkplain JobRun saw the request} and returned.
+         */
         STOPPED,
         /**
          * The instance crashed, or was cut off from the backend. The task may have had all of its effects, or some, or

@@ -11,7 +11,8 @@ import java.util.function.Consumer;
 
 /**
  * The {@link JobRun} that the user's task receives. It forwards to the leadership ({@code term}) that this instance
- * holds in the job's election, and adds the due time of the run.
+ * holds in the job's election, and adds the due time of the run. It also notes whether the task has learned that it has
+ * to stop, because such a task may return before its work is complete.
  */
 final class RunLease extends ForwardingLeadership implements JobRun {
 
@@ -19,6 +20,7 @@ final class RunLease extends ForwardingLeadership implements JobRun {
     private final boolean isRepeated;
     private final Listeners<Long> stop;
     private final Listeners<LossCause> loss;
+    private volatile boolean hasReportedStop;
 
     RunLease(Job job, Leadership term, Instant dueAt, boolean isRepeated) {
         super("the run of scheduled job '" + job.name() + "'", term);
@@ -31,15 +33,45 @@ final class RunLease extends ForwardingLeadership implements JobRun {
         term.onLost(loss::complete);
     }
 
+    /** Returns whether a method or a callback has told the task to stop. */
+    boolean hasReportedStop() {
+        return hasReportedStop;
+    }
+
+    @Override
+    public boolean shouldStop() {
+        boolean shouldStop = super.shouldStop();
+        if (shouldStop) {
+            hasReportedStop = true;
+        }
+        return shouldStop;
+    }
+
+    @Override
+    public boolean isHeld() {
+        boolean isHeld = super.isHeld();
+        if (!isHeld) {
+            hasReportedStop = true;
+        }
+        return isHeld;
+    }
+
     @Override
     public Subscription onStop(Runnable callback) {
         requireNonNull(callback, "callback");
-        return stop.add(token -> callback.run());
+        return stop.add(token -> {
+            hasReportedStop = true;
+            callback.run();
+        });
     }
 
     @Override
     public Subscription onLost(Consumer<LossCause> callback) {
-        return loss.add(callback);
+        requireNonNull(callback, "callback");
+        return loss.add(cause -> {
+            hasReportedStop = true;
+            callback.accept(cause);
+        });
     }
 
     @Override

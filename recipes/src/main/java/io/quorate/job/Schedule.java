@@ -25,7 +25,8 @@ import java.util.Optional;
  *
  * <p><b>Your own implementation.</b> Each instance computes the due times by itself, so the result of {@link #next}
  * must depend only on its argument. The job also calls {@code next} with future instants, and compares the results
- * after a restart to detect whether your schedule has changed.
+ * after a restart to detect whether your schedule has changed. Building a job fails if repeated calls return different
+ * results.
  */
 @FunctionalInterface
 public interface Schedule {

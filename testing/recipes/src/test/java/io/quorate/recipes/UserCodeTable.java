@@ -105,8 +105,10 @@ final class UserCodeTable {
                                     user.<AutoCloseable>owns(user.client::closeAsync);
                                     return shard.runOnThread(user::lead);
                                 }))),
-                new Row("ScheduledJob.Builder.task", user -> job(user, it -> it.task(user::lead))),
-                new Row("ScheduledJob.Builder.asyncTask", user -> job(user, it -> it.asyncTask(user::leadAsync))),
+                new Row("ScheduledJob.Builder.task", user -> job(user, it -> it.task(user::lead), false)),
+                new Row(
+                        "ScheduledJob.Builder.asyncTask",
+                        user -> job(user, it -> it.asyncTask(user::leadAsync), user.fault == Misbehaviour.STEPS_DOWN)),
                 new Row("ScheduledJob.Builder.clock", user -> timing(user, OFTEN, () -> user.returning(user.now()))),
                 clock(job -> job.pauseAsync("maintenance")),
                 clock(ScheduledJob::runNowAsync),
@@ -149,13 +151,14 @@ final class UserCodeTable {
         user.expect("no failure remains", () -> user.closes() || own.state() == RecipeState.ACTIVE);
     }
 
-    private static void job(FaultyUser user, UnaryOperator<ScheduledJob.Builder> task) {
+    private static void job(FaultyUser user, UnaryOperator<ScheduledJob.Builder> task, boolean seesStop) {
         ScheduledJob job = user.owns(
                 task.apply(ScheduledJob.builder(NAME, OFTEN)).clock(user::now).build(user.host()));
         job.start();
         user.expect("a run begins", user::hasMisbehaved);
         user.pass(1);
-        JobSnapshot.Outcome ended = user.fault.fails() ? JobSnapshot.Outcome.FAILED : JobSnapshot.Outcome.SUCCEEDED;
+        JobSnapshot.Outcome returned = seesStop ? JobSnapshot.Outcome.STOPPED : JobSnapshot.Outcome.SUCCEEDED;
+        JobSnapshot.Outcome ended = user.fault.fails() ? JobSnapshot.Outcome.FAILED : returned;
         assertThat(user.time.await(job.viewAsync()).runs())
                 .extracting(JobSnapshot.Run::outcome)
                 .containsExactly(user.fault == Misbehaviour.STAGE_HANGS ? JobSnapshot.Outcome.RUNNING : ended);
