@@ -25,7 +25,7 @@
 do $script$
 declare
     -- Rises with each change of any part of this script.
-    v_version constant int := 2;
+    v_version constant int := 3;
     -- The last version that changed a table.
     v_tables_version constant int := 1;
     -- The oldest version whose clients these routines serve.

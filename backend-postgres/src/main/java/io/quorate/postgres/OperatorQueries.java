@@ -16,12 +16,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Answers health checks and operators. The queries borrow a connection, one after the other, on a thread that ends when
@@ -150,6 +153,14 @@ final class OperatorQueries {
             }
         }
         return List.copyOf(sessions);
+    }
+
+    CompletableFuture<Set<SessionId>> overdueSessions() {
+        return submit(connection -> connection.queryRow(
+                row -> Stream.of((Long[]) row.getArray(1).getArray())
+                        .map(SessionId::new)
+                        .collect(Collectors.toUnmodifiableSet()),
+                database.sql("select quorate.overdue_sessions()")));
     }
 
     CompletableFuture<Void> endSession(SessionId session) {

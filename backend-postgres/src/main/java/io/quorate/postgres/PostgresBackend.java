@@ -15,6 +15,7 @@ import io.quorate.spi.kit.ExchangeBackend;
 import io.quorate.spi.kit.StoreConnection;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
@@ -133,6 +134,12 @@ public final class PostgresBackend implements Backend {
     @ForAuthors
     public CompletableFuture<List<OpenSession>> sessions() {
         return operator.sessions();
+    }
+
+    @Override
+    @ForAuthors
+    public CompletableFuture<Set<SessionId>> overdueSessions() {
+        return operator.overdueSessions();
     }
 
     @Override

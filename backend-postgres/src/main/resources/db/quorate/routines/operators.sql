@@ -8,6 +8,11 @@ language sql stable security definer as $$
     select id, owner, timeout_ms from quorate.current_sessions where not ended order by owner, id
 $$;
 
+-- Lists the sessions that have missed their timeout by the server's clock. That clock alone must never end a session.
+create or replace function quorate.overdue_sessions() returns bigint[] language sql security definer as $$
+    select array(select id from quorate.current_sessions where not ended and quorate.is_over(renewed_at, timeout_ms))
+$$;
+
 -- Dead rows stay for a snapshot in this database or on a standby, and for a transaction that has written in any
 -- database. Each later snapshot is as old as that transaction, so the transaction comes first.
 create or replace view quorate.oldest_snapshot as

@@ -68,6 +68,19 @@ final class OperatorsSqlTest extends SqlTest {
     }
 
     @Test
+    void onlyOpenSessionsThatMissedTheirTimeoutAreOverdue() {
+        String overdue = AS_WORKER + "select quorate.overdue_sessions()";
+        run(session(2, "renewed_at = quorate.clock() - interval '30 seconds'"));
+        assertResult(overdue, "{}");
+
+        run(session(2, "renewed_at = quorate.clock() - interval '61 seconds'"));
+        assertResult(overdue, "{2}");
+
+        run(session(2, "ended = true"));
+        assertResult(overdue, "{}");
+    }
+
+    @Test
     void statusNamesOnlyAnObstacleThatLasts() {
         String obstacles = "select unnest(obstacles) from quorate.status()";
 

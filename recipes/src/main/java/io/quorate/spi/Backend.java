@@ -5,6 +5,7 @@ import io.quorate.BackendUnavailableException;
 import io.quorate.ForAuthors;
 import io.quorate.SessionId;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -90,6 +91,17 @@ public interface Backend extends AutoCloseable {
     @ForAuthors
     default CompletableFuture<List<OpenSession>> sessions() {
         return CompletableFuture.completedFuture(List.of());
+    }
+
+    /**
+     * Returns the open sessions that have missed their timeout by the server's clock. They exist on a backend whose
+     * clients end each other's sessions, because a client must first measure that timeout itself. The answer tells a
+     * tool whether it is worth staying connected. Never end a session because of it, since the clock may have jumped.
+     * The default returns none.
+     */
+    @ForAuthors
+    default CompletableFuture<Set<SessionId>> overdueSessions() {
+        return CompletableFuture.completedFuture(Set.of());
     }
 
     /**

@@ -21,6 +21,7 @@ import io.quorate.spi.Ticker;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -140,6 +141,12 @@ public final class GuardedBackend implements Backend {
     @ForAuthors
     public CompletableFuture<List<OpenSession>> sessions() {
         return backend.sessions();
+    }
+
+    @Override
+    @ForAuthors
+    public CompletableFuture<Set<SessionId>> overdueSessions() {
+        return backend.overdueSessions();
     }
 
     @Override

@@ -1,16 +1,19 @@
 package io.quorate.cli.process;
 
+import io.quorate.BackendUnavailableException;
 import io.quorate.Quorate;
 import io.quorate.TimeoutExceededException;
 import io.quorate.cli.connect.Subcommand;
 import io.quorate.cli.output.ExitStatus;
 import io.quorate.lease.Lease;
+import io.quorate.lease.QueueView;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Stack;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.IParameterConsumer;
 import picocli.CommandLine.Model.ArgSpec;
@@ -40,7 +43,8 @@ abstract class HoldingCommand extends Subcommand implements Callable<Integer> {
     @Option(
             names = "--wait",
             paramLabel = "TIME",
-            description = "How long to wait; 0 to try once. Without it, the command waits as long as it takes.")
+            description = "How long to wait; 0 to try once. Without it, the command waits as long as it takes."
+                    + " On PostgreSQL, it also waits until the session of a holder that crashed earlier has ended.")
     private @Nullable Duration wait;
 
     @Option(
@@ -81,6 +85,12 @@ abstract class HoldingCommand extends Subcommand implements Callable<Integer> {
     abstract Optional<? extends Lease> hold(Quorate quorate, String name, Optional<Duration> atMost)
             throws InterruptedException;
 
+    /** Reads the queue of the lock or the election. */
+    abstract CompletableFuture<QueueView> view(Quorate quorate, String name);
+
+    /** Returns the shortest wait in which {@link #hold} succeeds if the queue is empty. */
+    abstract Duration shortestWait();
+
     @Override
     public final Integer call() throws InterruptedException {
         refuseAmbiguousOptions();
@@ -94,7 +104,7 @@ abstract class HoldingCommand extends Subcommand implements Callable<Integer> {
         }
         try (Signals signals = new Signals()) {
             try (Quorate quorate = parent.open()) {
-                Optional<? extends Lease> lease = hold(quorate, name, Optional.ofNullable(wait));
+                Optional<? extends Lease> lease = holdDespiteCrash(quorate);
                 if (lease.isEmpty()) {
                     parent.notices().sayPlace();
                     parent.notices().say("'" + name + "' is not free");
@@ -121,6 +131,22 @@ abstract class HoldingCommand extends Subcommand implements Callable<Integer> {
                 return signals.exitStatus();
             }
         }
+    }
+
+    /** Waits as long as the user has asked, and longer only for a holder that seems to have crashed. */
+    private Optional<? extends Lease> holdDespiteCrash(Quorate quorate) throws InterruptedException {
+        OverdueHolder overdue = new OverdueHolder(quorate, () -> view(quorate, name), parent.notices());
+        try {
+            Optional<? extends Lease> lease = hold(quorate, name, Optional.ofNullable(wait));
+            if (lease.isPresent() || !overdue.awaitEnd()) {
+                return lease;
+            }
+        } catch (TimeoutExceededException e) {
+            if (e.getCause() instanceof BackendUnavailableException || !overdue.awaitEnd()) {
+                throw e;
+            }
+        }
+        return hold(quorate, name, Optional.of(shortestWait()));
     }
 
     /** Without {@code --}, an option after the name of the command may be meant for either program. */

@@ -1,10 +1,13 @@
 package io.quorate.cli.process;
 
 import io.quorate.Quorate;
+import io.quorate.TimeoutExceededException;
 import io.quorate.leader.LeaderLatch;
 import io.quorate.lease.Lease;
+import io.quorate.lease.QueueView;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 
 /** Runs a command while it leads. */
@@ -24,6 +27,22 @@ public final class LeadCommand extends HoldingCommand {
         // The client closes the latch.
         LeaderLatch latch = quorate.leaderLatch(name);
         latch.start();
-        return Optional.of(atMost.isEmpty() ? latch.await() : latch.await(atMost.get()));
+        try {
+            return Optional.of(atMost.isEmpty() ? latch.await() : latch.await(atMost.get()));
+        } catch (TimeoutExceededException e) {
+            // A further attempt would wait behind this latch.
+            latch.closeAsync();
+            throw e;
+        }
+    }
+
+    @Override
+    CompletableFuture<QueueView> view(Quorate quorate, String name) {
+        return quorate.leaderLatch(name).viewAsync();
+    }
+
+    @Override
+    Duration shortestWait() {
+        return Duration.ofSeconds(1);
     }
 }

@@ -2,9 +2,11 @@ package io.quorate.cli.process;
 
 import io.quorate.Quorate;
 import io.quorate.lease.Lease;
+import io.quorate.lease.QueueView;
 import io.quorate.lock.DistributedLock;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 
 /** Runs a command while it holds a lock. */
@@ -28,5 +30,15 @@ public final class LockCommand extends HoldingCommand {
             return Optional.of(lock.acquire());
         }
         return atMost.get().isZero() ? lock.tryAcquire() : Optional.of(lock.acquire(atMost.get()));
+    }
+
+    @Override
+    CompletableFuture<QueueView> view(Quorate quorate, String name) {
+        return quorate.lock(name).viewAsync();
+    }
+
+    @Override
+    Duration shortestWait() {
+        return Duration.ZERO;
     }
 }
