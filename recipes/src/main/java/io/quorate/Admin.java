@@ -20,6 +20,7 @@ import io.quorate.lease.QueueView;
 import io.quorate.lease.WaitQueue;
 import io.quorate.lock.LockWatchers;
 import io.quorate.recipe.CachingWatcher;
+import io.quorate.recipe.IdClock;
 import io.quorate.recipe.Projection;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeHost;
@@ -289,7 +290,7 @@ public final class Admin implements RecipeHost {
      *
      * @return false if the name had no data
      * @throws IllegalStateException if the name is in use, or is an id generator that needs its
-     *     {@linkplain IdGenerator#of floor}
+     *     {@linkplain IdGenerator#of floor}, because a new generator would begin below its ids
      * @throws IllegalArgumentException for a configuration, a task queue, a latch or a breaker, which have their own
      *     calls
      */
@@ -326,8 +327,7 @@ public final class Admin implements RecipeHost {
         return requests.delete(
                 inWords(kind) + " '" + name + "'",
                 roots.stream().map(root -> RecipeKeys.moved(key, first, root)).toList(),
-                // A generator's values are its floor in blocks, or empty. Only a floor above 0 must be kept.
-                value -> kind == Kind.ID_GENERATOR && !value.utf8().matches("0?"),
+                (session, entries) -> kind == Kind.ID_GENERATOR && !IdClock.canReplaceOffset(session, entries),
                 rejoinTime);
     }
 

@@ -400,4 +400,9 @@ final class SessionConnection implements StoreConnection, Notifications.Subscrib
     public long leapAfter(long revision, Instant now) {
         return Math.max(0, Generation.revisionAt(now) / 100 - revision);
     }
+
+    @Override
+    public boolean beginsRevisionsByClock() {
+        return true;
+    }
 }

@@ -43,4 +43,12 @@ public interface BackupSupport {
     default long leapAfter(long revision, Instant now) {
         return 0;
     }
+
+    /**
+     * Returns whether an empty backend takes its first revision from a clock, so that it lies above the revisions of a
+     * lost predecessor. Otherwise, a new id generator uses the client's clock for that purpose.
+     */
+    default boolean beginsRevisionsByClock() {
+        return false;
+    }
 }

@@ -9,11 +9,15 @@ import io.quorate.Guard;
 import io.quorate.Key;
 import io.quorate.Op;
 import io.quorate.OutcomeUnknownException;
+import io.quorate.SessionClosedException;
 import io.quorate.SessionExpiredException;
+import io.quorate.Subscription;
 import io.quorate.recipe.Failures;
+import io.quorate.recipe.IdClock;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +31,10 @@ import org.jspecify.annotations.Nullable;
  * reservation is a write to a child of that entry, on condition that the offset has not changed. Reservations of
  * several clients therefore do not conflict.
  *
+ * <p>The revisions of a new backend start again. So the offset of a new generator, or of a raised floor, also lifts the
+ * revision to the {@link IdClock}. A block that has overtaken that clock is held back for a moment, because a generator
+ * that begins right after a loss of the backend would otherwise reserve it again.
+ *
  * <p>A second entry elsewhere has a copy of the offset, so that the offset survives the deletion of either one. Each
  * commit that stores the offset writes both.
  *
@@ -35,10 +43,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class IdBlocks {
 
+    /** A block that is further ahead of the clock comes from a restore or from a leap of the revisions. */
+    private static final long LONGEST_DELAY_MILLIS = 1000;
+
     private final RecipeContext context;
     private final Key key;
     private final Key copy;
     private final Key reservations;
+    private final long floorBlocks;
 
     /**
      * The smallest offset that this client accepts. It remembers the stored one, in case an operator deletes both
@@ -72,19 +84,42 @@ final class IdBlocks {
         this.key = key;
         this.copy = copy;
         this.reservations = key.child("reservations");
-        this.leastOffset = floor / IdGenerator.BLOCK_SIZE;
+        this.floorBlocks = floor / IdGenerator.BLOCK_SIZE;
     }
 
     /** Reserves a block, and returns its first id. */
     CompletableFuture<Long> reserve() {
-        return context.call(session -> reserve(session).exceptionallyCompose(failure -> {
+        return context.call(
+                session -> reserveOrExpire(session).thenCompose(firstId -> whenClockHasReached(session, firstId)));
+    }
+
+    private CompletableFuture<Long> whenClockHasReached(Session session, long firstId) {
+        long clock = IdClock.blocks(session);
+        long ahead = firstId / IdGenerator.BLOCK_SIZE - floorBlocks - clock;
+        long millis = (ahead + IdClock.BLOCKS_PER_MILLISECOND - 1) / IdClock.BLOCKS_PER_MILLISECOND;
+        if (clock == 0 || ahead <= 0 || millis > LONGEST_DELAY_MILLIS) {
+            return CompletableFuture.completedFuture(firstId);
+        }
+        CompletableFuture<Long> reached = new CompletableFuture<>();
+        // A closing client drops its timers.
+        Subscription closing = context.onCloseLast(() -> CompletableFuture.completedFuture(
+                reached.completeExceptionally(new SessionClosedException("the client is closed"))));
+        context.schedule(Duration.ofMillis(millis), () -> {
+            closing.close();
+            reached.complete(firstId);
+        });
+        return reached;
+    }
+
+    private CompletableFuture<Long> reserveOrExpire(Session session) {
+        return reserve(session).exceptionallyCompose(failure -> {
             boolean mayBeReserved = Failures.cause(failure) instanceof OutcomeUnknownException;
             // Such a block stays unused. The next session reserves another one.
             return CompletableFuture.failedFuture(
                     mayBeReserved && session.state().isTerminal()
                             ? new SessionExpiredException(session.id())
                             : failure);
-        }));
+        });
     }
 
     private CompletableFuture<Long> reserve(Session session) {
@@ -122,11 +157,25 @@ final class IdBlocks {
         return reserve(session);
     }
 
-    /** Reserves a block with the stored offset. If that is too low, the commit that raises it reserves the block. */
+    /** Chooses the offset, and reserves a block. An existing generator keeps its offset, unless the floor is higher. */
     private CompletableFuture<Long> agree(Session session, Optional<Entry> found, Optional<Entry> foundCopy) {
+        boolean exists = found.or(() -> foundCopy).isPresent();
+        boolean isKept = exists && Math.max(blocksOf(found), blocksOf(foundCopy)) >= floorBlocks;
+        if (isKept || IdClock.blocks(session) == 0) {
+            return agree(session, found, foundCopy, floorBlocks);
+        }
+        return session.snapshot(copy).thenCompose(present -> {
+            long lift = Math.max(0, IdClock.blocks(session) - present.revision());
+            return agree(session, found, foundCopy, floorBlocks + lift);
+        });
+    }
+
+    /** Reserves a block with the stored offset. If that is too low, the commit that raises it reserves the block. */
+    private CompletableFuture<Long> agree(
+            Session session, Optional<Entry> found, Optional<Entry> foundCopy, long leastBlocks) {
         long stored = blocksOf(found);
         long copied = blocksOf(foundCopy);
-        long wanted = Math.max(Math.max(stored, copied), leastOffset);
+        long wanted = Math.max(Math.max(stored, copied), Math.max(leastOffset, leastBlocks));
         leastOffset = wanted;
         if (found.isPresent() && foundCopy.isPresent() && stored == wanted && copied == wanted) {
             offset = new Offset(stored, found.get().modRevision());

@@ -14,16 +14,19 @@ import java.util.concurrent.CompletableFuture;
  * long id = orderIds.next();
  * }</pre>
  *
- * <p>Ids are positive and have gaps. They do not depend on clocks, and you don't have to assign a number to each
- * instance. The generator reserves blocks of {@value #BLOCK_SIZE} ids ahead of time, so most calls do not wait for the
- * backend. A generator is thread-safe.
+ * <p>Ids are positive and have gaps. You don't have to assign a number to each instance. The generator reserves blocks
+ * of {@value #BLOCK_SIZE} ids ahead of time, so most calls do not wait for the backend. A generator is thread-safe.
  *
  * <p>To continue the ids of another source, such as a database sequence, pass a <i>floor</i> to {@link #of}. All
  * generated ids are greater than the floor. Within one client, ids increase as long as you use the same floor.
  *
  * <p>The generator reserves each block with one write, and the backend gives each write a unique revision number. The
- * block begins at {@code (floor / BLOCK_SIZE + revision) * BLOCK_SIZE}. Revision numbers keep rising after you restore
- * a backup or move to another backend, so the ids stay unique without a new floor.
+ * block begins at {@code (offset + revision) * BLOCK_SIZE}, and the backend stores the offset. Revision numbers keep
+ * rising after you restore a backup or move to another backend, so the ids stay unique without a new floor.
+ *
+ * <p>A new generator begins at its floor plus 10,240,000 for each second since 2026. It thereby begins above the ids of
+ * a backend whose data is lost, such as an {@code embedded:} one before a restart. Only that case needs a correct
+ * clock.
  */
 public interface IdGenerator {
 

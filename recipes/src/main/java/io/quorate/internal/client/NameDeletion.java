@@ -17,7 +17,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +43,7 @@ final class NameDeletion {
     private final RecipeContext context;
     private final String what;
     private final List<Key> roots;
-    private final Predicate<Bytes> isFloor;
+    private final BiPredicate<Session, List<Entry>> hasFloor;
     private final @Nullable Duration rejoinTime;
 
     /**
@@ -51,7 +51,7 @@ final class NameDeletion {
      *
      * @param what the kind and the name, for messages
      * @param roots the keys above all entries of the name
-     * @param isFloor recognizes a value without which ids could repeat
+     * @param hasFloor recognizes entries without which ids could repeat
      * @param rejoinTime how long a running instance may be outside the queue at the first root; {@code null} if no data
      *     depends on such a queue
      */
@@ -59,12 +59,12 @@ final class NameDeletion {
             RecipeContext context,
             String what,
             List<Key> roots,
-            Predicate<Bytes> isFloor,
+            BiPredicate<Session, List<Entry>> hasFloor,
             @Nullable Duration rejoinTime) {
         this.context = context;
         this.what = what;
         this.roots = roots;
-        this.isFloor = isFloor;
+        this.hasFloor = hasFloor;
         this.rejoinTime = rejoinTime;
     }
 
@@ -110,7 +110,7 @@ final class NameDeletion {
                 .toList();
         if (entries.stream().anyMatch(Entry::isSessionOwned)) {
             return completedFuture(Result.IN_USE);
-        } else if (data.stream().anyMatch(isFloor)) {
+        } else if (hasFloor.test(session, entries)) {
             return completedFuture(Result.HAS_FLOOR);
         } else if (entries.isEmpty()) {
             return removeParents(session, Result.NO_DATA);

@@ -9,6 +9,7 @@ import io.quorate.Key;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.Quorate;
 import io.quorate.SessionClosedException;
+import io.quorate.recipe.IdClock;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Session;
 import io.quorate.spi.testing.FaultKind;
@@ -70,7 +71,6 @@ public abstract class IdContract extends RecipeContract {
         return ids.get(ids.size() - 1);
     }
 
-    /** There is no clock that a test could set back: the ids come from revisions. */
     @Test
     void idsAreNeverRepeated() {
         fixture().require(FaultKind.EXPIRE, FaultKind.DELETE_RAW);
@@ -88,6 +88,21 @@ public abstract class IdContract extends RecipeContract {
         fixture().deleteRaw(ENTRY);
         assertThat(take(2 * MANY, restarted)).as("after the entry was deleted").isGreaterThan(last);
         take(MANY, restarted, open("b").idGenerator(NAME));
+    }
+
+    /** A new backend begins at the clock's count, so it repeats no id that is below that count. */
+    @Test
+    void newGeneratorBeginsAtTheClock() {
+        Quorate client = open("a");
+        long before = IdClock.blocks(session(client));
+
+        long block = take(1, client.idGenerator(NAME)) / IdGenerator.BLOCK_SIZE;
+
+        if (before == 0) {
+            assertThat(await(client.getAsync(ENTRY)).orElseThrow().value()).isEqualTo(Bytes.utf8("0"));
+        } else {
+            assertThat(block).isGreaterThan(before).isLessThanOrEqualTo(IdClock.blocks(session(client)));
+        }
     }
 
     @Test
