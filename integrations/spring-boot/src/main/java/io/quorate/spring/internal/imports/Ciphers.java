@@ -2,10 +2,13 @@ package io.quorate.spring.internal.imports;
 
 import io.quorate.config.InvalidConfigException;
 import io.quorate.spring.internal.trial.RecordingSource;
+import java.util.AbstractMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.SpringApplication;
 import org.springframework.cloud.bootstrap.encrypt.DecryptEnvironmentPostProcessor;
 import org.springframework.cloud.util.PropertyUtils;
@@ -13,11 +16,17 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
+import org.springframework.security.crypto.encrypt.TextEncryptor;
 import org.springframework.util.ClassUtils;
 
 /**
  * Lets Spring Cloud decrypt an import's values before they reach the environment. It would otherwise put them into a
  * source of its own, where they would hide later revisions and escape the rules of an import.
+ *
+ * <p>Decrypting is slow with an RSA key, and each change of an import has several trials. So the source with the
+ * application's own decrypted values remembers their ciphertexts. Spring Cloud's refresh replaces that source, and so
+ * ends that memory.
  */
 final class Ciphers {
 
@@ -95,8 +104,44 @@ final class Ciphers {
                         .anyMatch(value -> String.valueOf(value).startsWith(PREFIX));
     }
 
-    /** A class of its own, because Spring Cloud is optional. */
-    private static final class SpringCloud {
+    /** The decrypted values by their properties. A library that wraps a property source keeps its map. */
+    private static final class Decrypted extends AbstractMap<String, Object> {
+
+        private final Map<String, Object> byProperty;
+        private final Map<String, String> byCiphertext;
+
+        Decrypted(Map<String, Object> byProperty, Map<String, String> byCiphertext) {
+            this.byProperty = byProperty;
+            this.byCiphertext = byCiphertext;
+        }
+
+        @Override
+        public @Nullable Object get(@Nullable Object property) {
+            return byProperty.get(property);
+        }
+
+        @Override
+        public boolean containsKey(@Nullable Object property) {
+            return byProperty.containsKey(property);
+        }
+
+        @Override
+        public Set<Map.Entry<String, Object>> entrySet() {
+            return byProperty.entrySet();
+        }
+    }
+
+    /** Decrypts one environment. A class of its own, because Spring Cloud is optional. */
+    private static final class SpringCloud extends DecryptEnvironmentPostProcessor {
+
+        /** The plain values by their ciphertexts: those that the environment had, and those that it needs now. */
+        private final Map<String, String> known;
+
+        private final Map<String, String> needed = new HashMap<>();
+
+        private SpringCloud(Map<String, String> known) {
+            this.known = known;
+        }
 
         static boolean hasBootstrap(ConfigurableEnvironment environment) {
             return PropertyUtils.bootstrapEnabled(environment) || PropertyUtils.useLegacyProcessing(environment);
@@ -104,10 +149,23 @@ final class Ciphers {
 
         static PropertySource<?> decrypt(ConfigurableEnvironment environment) {
             ConfigurableEnvironment copy = RecordingSource.copy(environment, UnaryOperator.identity());
-            copy.getPropertySources().remove(DECRYPTED);
-            new DecryptEnvironmentPostProcessor().postProcessEnvironment(copy, new SpringApplication());
-            PropertySource<?> decrypted = copy.getPropertySources().get(DECRYPTED);
-            return decrypted == null ? new MapPropertySource(DECRYPTED, Map.of()) : decrypted;
+            PropertySource<?> before = copy.getPropertySources().remove(DECRYPTED);
+            SpringCloud cloud = new SpringCloud(
+                    before != null && before.getSource() instanceof Decrypted values ? values.byCiphertext : Map.of());
+            cloud.postProcessEnvironment(copy, new SpringApplication());
+            return copy.getPropertySources().get(DECRYPTED) instanceof MapPropertySource after
+                    ? new SystemEnvironmentPropertySource(DECRYPTED, new Decrypted(after.getSource(), cloud.needed))
+                    : new MapPropertySource(DECRYPTED, Map.of());
+        }
+
+        @Override
+        protected String decrypt(TextEncryptor encryptor, String property, String ciphertext) {
+            String plain = known.get(ciphertext);
+            if (plain == null) {
+                plain = super.decrypt(encryptor, property, ciphertext);
+            }
+            needed.put(ciphertext, plain);
+            return plain;
         }
     }
 }
