@@ -1,5 +1,6 @@
 package io.quorate.config;
 
+import io.quorate.ForAuthors;
 import io.quorate.Incubating;
 import io.quorate.config.internal.binding.RecordCodec;
 import java.util.Map;
@@ -107,6 +108,13 @@ public interface ConfigCodec<T> {
          *     that document as the keys
          */
         default void inEffect(Map<String, String> values) {}
+
+        /**
+         * Reports that no older revision may take the place of the one that the codec is about to refuse. A watcher
+         * that has a snapshot keeps it. A watcher without one waits for a valid revision.
+         */
+        @ForAuthors
+        default void forbidFallback() {}
     }
 
     /**

@@ -25,6 +25,7 @@ public final class KeyUsage implements ConfigCodec.KeyReport {
     private final Set<String> restart = new TreeSet<>();
     private final Set<String> unchecked = new LinkedHashSet<>();
     private Optional<Map<String, String>> inEffect = Optional.empty();
+    private boolean forbidsFallback;
 
     @Override
     public void unknown(String key, String reason) {
@@ -54,6 +55,15 @@ public final class KeyUsage implements ConfigCodec.KeyReport {
     @Override
     public void inEffect(Map<String, String> values) {
         inEffect = Optional.of(Map.copyOf(values));
+    }
+
+    @Override
+    public void forbidFallback() {
+        forbidsFallback = true;
+    }
+
+    public boolean forbidsFallback() {
+        return forbidsFallback;
     }
 
     public Optional<Map<String, String>> valuesInEffect() {

@@ -41,6 +41,7 @@ import org.slf4j.Logger;
  *   <li>The snapshot that the instance runs already. If that is a canary, the snapshot before the canary.
  *   <li>The newest earlier revision, from the backend's history or from the <i>last good file</i>, which is a local
  *       copy of the last valid published revision. This also replaces a snapshot from that file, which may be outdated.
+ *       The search does not pass a revision for which the codec forbids a fallback.
  * </ol>
  *
  * <p>If none of them is valid, the current snapshot stays, even if it is a canary that has ended.
@@ -130,6 +131,9 @@ final class ConfigSelector<T> {
 
     /** The last state that was current and no canary. */
     private @Nullable Current<T> beforeCanary;
+
+    /** The last revision that the codec has refused, and that no older one may replace. */
+    private @Nullable Content irreplaceable;
 
     /** Whether an earlier revision is being read. At most one search runs at a time. */
     private boolean isSearching;
@@ -274,11 +278,12 @@ final class ConfigSelector<T> {
                 .ifPresent(kept ->
                         all.add(new Earlier(kept.revision(), Origin.LAST_GOOD_FILE, () -> completedFuture(kept))));
         all.sort(Comparator.comparingLong(Earlier::revision).reversed());
-        tryNextEarlier(refused, all.iterator());
+        tryNextEarlier(refused, refused.published(), all.iterator());
     }
 
-    private void tryNextEarlier(Offer refused, Iterator<Earlier> revisions) {
-        if (!revisions.hasNext()) {
+    /** Continues a search. {@code last} is the revision that it has just tried, or null if that one is damaged. */
+    private void tryNextEarlier(Offer refused, @Nullable Content last, Iterator<Earlier> revisions) {
+        if (!revisions.hasNext() || (last != null && last.equals(irreplaceable))) {
             finishSearch();
             firstDecision.complete(false);
             return;
@@ -297,7 +302,7 @@ final class ConfigSelector<T> {
                             && adopt(content, next.origin(), rejection).isEmpty()) {
                         onEarlierAdopted(refused);
                     } else {
-                        tryNextEarlier(refused, revisions);
+                        tryNextEarlier(refused, content, revisions);
                     }
                 },
                 executor);
@@ -385,6 +390,9 @@ final class ConfigSelector<T> {
         try {
             value = settings.codec().decode(content.entries(), usage);
         } catch (InvalidConfigException e) {
+            if (usage.forbidsFallback()) {
+                irreplaceable = content;
+            }
             // An unknown key often explains a missing one.
             return Stream.concat(e.problems().stream(), usage.problems().stream())
                     .limit(CheckedCodec.MAX_PROBLEMS)

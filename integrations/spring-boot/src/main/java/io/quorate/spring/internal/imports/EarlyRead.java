@@ -48,7 +48,7 @@ import org.springframework.util.StringUtils;
  * are those that Spring has read before, to find its files or in an environment post-processor.
  *
  * <p>If it gets no values, the startup continues: {@link ConfigImports} reads them with the client bean, and fails if
- * Spring has used one of their keys by then.
+ * Spring has used one of their keys by then. Only {@link ForeignPlaceholders} fail the startup here.
  */
 final class EarlyRead {
 
@@ -57,6 +57,7 @@ final class EarlyRead {
 
     private final ImportMarker marker;
     private final ConfigurableEnvironment environment;
+    private final ForeignPlaceholders foreignPlaceholders = new ForeignPlaceholders();
 
     /** The names that Spring has read before the import, and those that the connection needs. */
     private final Set<ConfigurationPropertyName> fixed = new HashSet<>();
@@ -158,6 +159,10 @@ final class EarlyRead {
                 hasFailed = true;
             }
         }
+        if (snapshot.isEmpty()) {
+            // Without the values, a condition or a bean could fail first, and hide the cause.
+            foreignPlaceholders.failStartupIfFound();
+        }
         return snapshot.map(read -> read.value().properties()).orElseGet(Map::of);
     }
 
@@ -228,7 +233,17 @@ final class EarlyRead {
     }
 
     private void read(Quorate quorate, QuorateProperties client) throws InterruptedException, IOException {
-        ConfigCodec<Imported> codec = this::decode;
+        ConfigCodec<Imported> codec = new ConfigCodec<>() {
+            @Override
+            public Imported decode(ConfigEntries entries) {
+                return ImportCodec.withoutMessages(() -> checked(entries));
+            }
+
+            @Override
+            public Imported decode(ConfigEntries entries, KeyReport keys) {
+                return ImportCodec.withoutMessages(() -> foreignPlaceholders.read(() -> checked(entries), keys));
+            }
+        };
         ConfigWatcher.Builder<Imported> builder =
                 ConfigWatcher.builder(marker.location().name(), codec).publishStatus(false);
         // A watcher writes its file, but only a revision that the beans accept is good. So this one gets a copy.
@@ -254,20 +269,18 @@ final class EarlyRead {
         }
     }
 
-    private Imported decode(ConfigEntries entries) {
-        return ImportCodec.withoutMessages(() -> {
-            Imported values = new ImportRules(marker, environment, this::isFixed, UnaryOperator.identity())
-                    .read(entries)
-                    .imported();
-            // Spring Boot would fail on a bad level before the beans can choose an older revision.
-            List<String> problems = new LogLevels()
-                    .tryWith(
-                            RecordingSource.copy(environment, marker.location().toString(), values.properties()),
-                            new PropertyUse.Findings());
-            if (!problems.isEmpty()) {
-                throw new InvalidConfigException(problems);
-            }
-            return values;
-        });
+    private Imported checked(ConfigEntries entries) {
+        Imported values = new ImportRules(marker, environment, this::isFixed, UnaryOperator.identity())
+                .read(entries)
+                .imported();
+        // Spring Boot would fail on a bad level before the beans can choose an older revision.
+        List<String> problems = new LogLevels()
+                .tryWith(
+                        RecordingSource.copy(environment, marker.location().toString(), values.properties()),
+                        new PropertyUse.Findings());
+        if (!problems.isEmpty()) {
+            throw new InvalidConfigException(problems);
+        }
+        return values;
     }
 }

@@ -82,6 +82,7 @@ final class ImportCodec implements ConfigCodec<ImportCodec.Imported> {
     private final ConfigurableEnvironment environment;
     private final PropertyUses uses;
     private final ImportRules rules;
+    private final ForeignPlaceholders foreignPlaceholders = new ForeignPlaceholders();
 
     /** The values with which Spring has created the beans; null while they load. */
     private volatile @Nullable Imported initial;
@@ -138,6 +139,10 @@ final class ImportCodec implements ConfigCodec<ImportCodec.Imported> {
         return location;
     }
 
+    ForeignPlaceholders foreignPlaceholders() {
+        return foreignPlaceholders;
+    }
+
     /**
      * Notes that Spring creates the beans with these values.
      *
@@ -167,7 +172,7 @@ final class ImportCodec implements ConfigCodec<ImportCodec.Imported> {
     @Override
     public Imported decode(ConfigEntries entries, KeyReport keys) {
         return withoutMessages(() -> {
-            Candidate candidate = rules.read(entries);
+            Candidate candidate = foreignPlaceholders.read(() -> rules.read(entries), keys);
             ImportTrial trial = trial(candidate.imported());
             report(entries, candidate, trial, keys);
             Differences changes = changesOf(candidate.imported(), trial);
@@ -317,6 +322,8 @@ final class ImportCodec implements ConfigCodec<ImportCodec.Imported> {
             return step.get();
         } catch (InvalidConfigException e) {
             throw e;
+        } catch (ForeignPlaceholders.Refusal e) {
+            throw new InvalidConfigException(String.valueOf(e.getMessage()));
         } catch (RuntimeException | Error e) {
             throw new InvalidConfigException(
                     "the check failed with " + e.getClass().getName());

@@ -30,6 +30,9 @@ final class ImportLocation {
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z][\\w.-]*");
 
+    private static final Pattern RANDOM = Pattern.compile("random\\.(value|uuid|(int|long)(\\W[-\\d, ]+\\W)?)");
+    private static final Pattern VARIABLE = Pattern.compile("[A-Z0-9_]+");
+
     private final ConfigDataLocation location;
     private final String name;
     private final MultiValueMap<String, String> options = new LinkedMultiValueMap<>();
@@ -83,7 +86,7 @@ final class ImportLocation {
         return new StartException(
                 "The import " + location + " " + problem + ".",
                 "Write it as quorate:prices?prefix=shop, or as quorate:shop?allow=shop&allow=logging.level. The other"
-                        + " options are placeholders=false and last-good-file=/data/prices.",
+                        + " options are placeholders=true, placeholders=false and last-good-file=/data/prices.",
                 null);
     }
 
@@ -101,6 +104,21 @@ final class ImportLocation {
 
     boolean allowsPlaceholders() {
         return !all(PLACEHOLDERS).contains("false");
+    }
+
+    /** Returns whether a published placeholder may refer to any property. */
+    boolean trustsPlaceholders() {
+        return all(PLACEHOLDERS).contains("true");
+    }
+
+    /** Returns whether a published placeholder may refer to a property or an environment variable. */
+    boolean allowsPlaceholderFor(String name) {
+        if (trustsPlaceholders() || RANDOM.matcher(name).matches()) {
+            return true;
+        }
+        // Spring needs a long time to parse a long name.
+        return name.length() <= ImportValues.MAX_KEY
+                && allows(RecordingSource.canonical(VARIABLE.matcher(name).matches() ? name.replace('_', '.') : name));
     }
 
     /** Returns whether the import may set a property. All spellings of a property have the same name. */

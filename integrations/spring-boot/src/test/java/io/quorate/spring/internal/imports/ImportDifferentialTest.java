@@ -65,6 +65,7 @@ import org.springframework.util.ClassUtils;
  * <ul>
  *   <li>An import sets only allowed keys, and never the connection, {@code spring.config.*} or
  *       {@code spring.profiles.*}.
+ *   <li>Without {@code placeholders=true}, a placeholder may refer only to what the import allows.
  *   <li>It refuses an expression, a random name of a placeholder, and a key in two spellings. It refuses code in a
  *       value for {@code @ConditionalOnExpression}.
  *   <li>Only YAML has sections. A later one hides all spellings of a key, and all elements of a list.
@@ -92,7 +93,7 @@ import org.springframework.util.ClassUtils;
 final class ImportDifferentialTest extends EarlyImportFixture {
 
     private static final String IMPORT =
-            "quorate:prices?allow=shop&allow=spring.datasource&allow=management&allow=logging.level";
+            "quorate:prices?allow=shop&allow=spring.datasource&allow=management&allow=logging.level&placeholders=true";
 
     /** A placeholder names only an earlier key, so that each text is valid. */
     private static final List<List<String>> VALUES = List.of(

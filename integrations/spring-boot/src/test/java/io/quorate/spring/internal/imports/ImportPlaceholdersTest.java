@@ -21,6 +21,7 @@ import org.springframework.core.io.Resource;
 @Gate
 final class ImportPlaceholdersTest extends ImportFixture {
 
+    private static final String TRUST = "&placeholders=true";
     private static final String FORBID = "&placeholders=false";
     private static final String PASSWORD = "hunter2 & a | b";
 
@@ -38,7 +39,7 @@ final class ImportPlaceholdersTest extends ImportFixture {
 
     @Test
     void profileConditionResolvesOrdinaryPlaceholders() throws InterruptedException {
-        ConfigurableEnvironment environment = startShop("");
+        ConfigurableEnvironment environment = startShop(TRUST);
 
         for (String condition : List.of("${stage}", "${none:dev}", "${none:${stage}} & !prod", "${none:a,dev}")) {
             apply(onProfile(condition));
@@ -59,7 +60,7 @@ final class ImportPlaceholdersTest extends ImportFixture {
 
     @Test
     void profileConditionsShareTheLimits() throws InterruptedException {
-        startShop("");
+        startShop(TRUST);
         apply(set("shop.port", "x".repeat(90_000)));
 
         assertRefused(onProfile("${shop.port}".repeat(80)), "on-profile: the values are too long");
@@ -95,7 +96,7 @@ final class ImportPlaceholdersTest extends ImportFixture {
 
     @Test
     void placeholderInAKeyIsNotResolved() throws InterruptedException {
-        startShop("");
+        startShop(TRUST);
 
         assertThat(prices.check(set("shop.pages[${password}]", "file:a.txt")).reasons())
                 .isEmpty();
@@ -105,7 +106,7 @@ final class ImportPlaceholdersTest extends ImportFixture {
 
     @Test
     void joinedValuesAreRefusedWithoutBeingExpanded() throws InterruptedException {
-        startShop("");
+        startShop(TRUST);
 
         // Alone, the second value ends at the circular placeholder. After the first, that is an unused default.
         ConfigUpdate update =

@@ -36,7 +36,11 @@ import org.springframework.validation.annotation.Validated;
 @Gate
 final class ImportRulesTest extends ImportFixture {
 
-    static final String IMPORT = "quorate:prices?allow=shop&allow=server.tomcat.threads";
+    private static final String ALLOW = "quorate:prices?allow=shop&allow=server.tomcat.threads";
+
+    /** The rules hold even if a placeholder may refer to any property. */
+    static final String IMPORT = ALLOW + "&placeholders=true";
+
     static final String PASSWORD = "hunter2hunter2";
     static final String TRAP = "quorate.test.trap";
     static final String CODE = "T(java.lang.System).setProperty('" + TRAP + "','x')";
@@ -190,8 +194,8 @@ final class ImportRulesTest extends ImportFixture {
         // An earlier release allowed more, and has written the file.
         start(Shop.class, IMPORT + file, ARGUMENTS).close();
         prices.publish(set("shop.url", "#{" + CODE + "}"));
-        assertThatThrownBy(() -> start(
-                        Shop.class, IMPORT + "&placeholders=false" + file, with("--quorate.operation-timeout=1s")))
+        assertThatThrownBy(() ->
+                        start(Shop.class, ALLOW + "&placeholders=false" + file, with("--quorate.operation-timeout=1s")))
                 .hasMessageContaining("no valid revision")
                 .hasMessageNotContaining(PASSWORD);
 
@@ -206,7 +210,7 @@ final class ImportRulesTest extends ImportFixture {
 
     @Test
     void optionForbidsPlaceholders() throws InterruptedException {
-        start(Shop.class, IMPORT + "&placeholders=false", ARGUMENTS);
+        start(Shop.class, ALLOW + "&placeholders=false", ARGUMENTS);
 
         assertRefused(set("shop.url", "${DB_PASSWORD}"), "shop.url: the import forbids placeholders");
         assertRefused(set("shop.a", "$").set("shop.b", "{DB_PASSWORD}"), "would run it as code (Shop.joined)");
