@@ -35,7 +35,9 @@ import java.util.stream.Collectors;
  * }</pre>
  *
  * <p>The running instances first {@linkplain #check check} the update with their own codecs and validators. Nothing is
- * published if an instance refuses the update, or if the update adds or changes a key that no instance knows.
+ * published if an instance refuses the update, or if the update adds or changes a key that no instance knows. Nothing
+ * is published either if other instances are running and none answers in time, unless the update is a rollback. A
+ * killed process counts as running until its session has ended.
  *
  * <p>The publisher stores the whole updated configuration as a new <i>revision</i>, with an author and a comment.
  * Revisions are numbered from 1, and never change. A {@link ConfigUpdate#replaceAll} or {@link ConfigUpdate#document}
@@ -97,7 +99,8 @@ public interface ConfigPublisher {
      * @throws IllegalArgumentException if the update is empty
      * @throws InvalidKeyException if a key is empty, too long or has a control character
      * @throws TooLargeException if the whole configuration does not fit into one value of the backend
-     * @throws ConfigRefusedException if the running instances refuse the update
+     * @throws ConfigRefusedException if the running instances refuse the update, or if none of them answers in time.
+     *     {@link ConfigUpdate#force} skips their check
      * @throws CommitFailedException if the update {@linkplain ConfigUpdate#ifRevision requires} a revision that is not
      *     current. Read the configuration again, and decide whether you still want the update
      * @throws InvalidConfigException if a key to remove does not exist, or the history no longer has the revision to

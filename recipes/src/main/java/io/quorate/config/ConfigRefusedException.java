@@ -6,8 +6,8 @@ import io.quorate.QuorateException;
 import java.util.List;
 
 /**
- * Thrown when the running instances of your application refuse a configuration update. Nothing was published. The
- * message never contains secrets.
+ * Thrown when the running instances of your application refuse a configuration update, or when none of them checks it
+ * in time. Nothing was published. The message never contains secrets.
  */
 public final class ConfigRefusedException extends QuorateException {
 
@@ -23,11 +23,17 @@ public final class ConfigRefusedException extends QuorateException {
     public ConfigRefusedException(String name, ConfigCheck check) {
         super(
                 Outcome.DID_NOT_HAPPEN,
-                "nothing was published to configuration '" + name + "': " + check
-                        + "; correct the update, mark a new key as meant for a later release, or force it",
+                "nothing was published to configuration '" + name + "': " + check + "; " + wayOut(check),
                 null);
         this.check = check;
         this.reasons = check.reasons().toArray(String[]::new);
+    }
+
+    private static String wayOut(ConfigCheck check) {
+        return check.answers().isEmpty() && !check.silent().isEmpty()
+                ? "try again when an instance answers or the silent sessions have ended, allow more time with"
+                        + " checkWithin, or skip the check with force()"
+                : "correct the update, mark a new key as meant for a later release, or force it";
     }
 
     /**

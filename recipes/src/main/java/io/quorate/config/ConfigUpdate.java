@@ -76,7 +76,7 @@ public final class ConfigUpdate {
     /**
      * Returns an update that restores the keys and values of an earlier revision. The running instances check the
      * values, but keys that they do not know are allowed. The rollback also ends a running {@linkplain #asCanaryFor
-     * canary}.
+     * canary}. It is published even if no instance answers, unless you also set or remove a key.
      *
      * <p>Publishing fails with {@link InvalidConfigException} if the history no longer has the revision, or if the
      * revision belongs to a canary or rollout that was withdrawn.
@@ -214,9 +214,9 @@ public final class ConfigUpdate {
     /**
      * Returns a copy of this update that is refused if instances are running but none of them checks it in time.
      *
-     * <p>By default, the publisher publishes the update even if no instance answers. The reason is that a killed
-     * process counts as running until its session expires, but cannot answer. If an answer were required, that dead
-     * process could make a publish fail right after a restart.
+     * <p>That is also the default, with two exceptions that this method removes. A {@linkplain #rollbackTo rollback}
+     * needs no answer. Neither does an update whose only silent instances are watchers of the publisher's own client,
+     * because they may be waiting for the caller's thread.
      */
     public ConfigUpdate requireAnswer() {
         return with(next -> next.requiresAnswer = true);

@@ -1,6 +1,7 @@
 package io.quorate.config.internal.publishing;
 
 import io.quorate.Bytes;
+import io.quorate.SessionId;
 import io.quorate.config.ConfigCheck;
 import io.quorate.config.ConfigEntries;
 import io.quorate.config.ConfigPublisher.Difference;
@@ -25,11 +26,12 @@ import java.util.stream.Stream;
 /**
  * The answers of the running instances to a check, and the rules that decide whether the candidate is published. The
  * candidate is the whole configuration as it would be after the update. It is refused if an instance refuses it, if no
- * instance knows a new key (probably a typo), or if a rollout changes a key that needs a restart.
+ * instance knows a new key (probably a typo), if none answers, or if a rollout changes a key that needs a restart.
  *
  * @param silent the instances that did not answer
+ * @param publisher the session that has asked
  */
-record Answers(List<Reply> replies, List<Instance> silent) {
+record Answers(List<Reply> replies, List<Instance> silent, SessionId publisher) {
 
     /**
      * Applies the rules to an update.
@@ -65,11 +67,22 @@ record Answers(List<Reply> replies, List<Instance> silent) {
         if (answers.isEmpty()) {
             reasons.addAll(possibleRepetitions(update, base, after));
         }
-        if (UpdateParts.of(update).requiresAnswer() && answers.isEmpty() && !silent.isEmpty()) {
+        if (answers.isEmpty() && silent.stream().anyMatch(instance -> mustAnswer(instance, UpdateParts.of(update)))) {
             reasons.add("no instance has checked it in time");
         }
         return new ConfigCheck(
                 difference, answers, silent.stream().map(Instance::owner).toList(), reasons, plainKeys());
+    }
+
+    /**
+     * Returns whether the silence of an instance stops an update that no other instance has checked. A rollback must
+     * pass, because the published values may be why the instances hang. And a watcher of the publisher's own client may
+     * be waiting for the caller's thread.
+     */
+    private boolean mustAnswer(Instance instance, UpdateParts update) {
+        boolean isRollback =
+                update.base() == UpdateParts.Base.HISTORY && update.changes().isEmpty();
+        return update.requiresAnswer() || !(isRollback || instance.session().equals(publisher));
     }
 
     /** Returns the instances that have answered. */

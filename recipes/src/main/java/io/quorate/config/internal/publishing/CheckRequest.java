@@ -163,7 +163,8 @@ final class CheckRequest implements WatchListener {
                         .toList(),
                 waiting.values().stream()
                         .sorted(Comparator.comparing(Instance::owner))
-                        .toList()));
+                        .toList(),
+                session.id()));
     }
 
     /** Fails the request. An unknown outcome becomes a certain failure, because a candidate publishes nothing. */

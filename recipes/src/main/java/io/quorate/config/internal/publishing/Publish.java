@@ -221,7 +221,7 @@ final class Publish {
                         new Publication(before.revision(), false, Optional.empty(), Optional.empty()));
             }
             if (parts.isForced()) {
-                return write(new Answers(List.of(), List.of()), Optional.empty());
+                return write(new Answers(List.of(), List.of(), store.session().id()), Optional.empty());
             }
             return ask().thenCompose(answers -> {
                 requireSoundCanary(answers);

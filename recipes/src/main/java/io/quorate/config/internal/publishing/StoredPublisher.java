@@ -2,6 +2,7 @@ package io.quorate.config.internal.publishing;
 
 import static io.quorate.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.anyOf;
 
 import io.quorate.OutcomeUnknownException;
 import io.quorate.TimeoutExceededException;
@@ -17,6 +18,7 @@ import io.quorate.config.internal.storage.ConfigStore;
 import io.quorate.config.internal.storage.ConfigTree;
 import io.quorate.config.internal.storage.InstanceEntry;
 import io.quorate.config.internal.storage.PublisherCall;
+import io.quorate.config.internal.watching.CheckExecutor;
 import io.quorate.internal.Durations;
 import io.quorate.recipe.CallInterceptor.Effect;
 import io.quorate.recipe.CallbackExecutor;
@@ -26,11 +28,13 @@ import io.quorate.recipe.SerialExecutor;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -124,10 +128,7 @@ public final class StoredPublisher implements ConfigPublisher {
             lines.add(line);
             requireNonNull(wake.get()).complete(true);
         });
-        context.ensureNotInEventLoop();
-        if (Thread.interrupted()) {
-            throw new InterruptedException();
-        }
+        requireMayBlock();
         CompletableFuture<Publication> rollout = begin(Effect.CHANGE, "rolling out", operation);
         rollout.whenComplete((done, failure) -> requireNonNull(wake.get()).complete(true));
         try {
@@ -288,7 +289,7 @@ public final class StoredPublisher implements ConfigPublisher {
     private <R> R await(String what, Duration extra, Operation<R> operation) throws InterruptedException {
         PublisherCall call = new PublisherCall();
         Duration timeout = Durations.capped(context.operationTimeout()).plus(extra);
-        return context.await(timeout, () -> run(call, operation), () -> {
+        Supplier<RuntimeException> onTimeout = () -> {
             TimeoutExceededException late = new TimeoutExceededException(what, timeout, "the backend did not answer");
             // Ending the call stops further commits, and returns whether an earlier one may have happened.
             return call.end()
@@ -298,6 +299,37 @@ public final class StoredPublisher implements ConfigPublisher {
                                     + " until the next change, which it cannot overwrite; publish what you want",
                             late)
                     : late;
-        });
+        };
+        Optional<CheckExecutor> checks = CheckExecutor.heldUpByThisThread(context, name);
+        if (checks.isEmpty()) {
+            return context.await(timeout, () -> run(call, operation), onTimeout);
+        }
+        requireMayBlock();
+        return awaitInListener(run(call, operation), checks.get(), timeout, onTimeout);
+    }
+
+    /** Waits for a result, and meanwhile runs the checks of the watcher whose listener is the caller. */
+    private <R> R awaitInListener(
+            CompletableFuture<R> result, CheckExecutor checks, Duration timeout, Supplier<RuntimeException> onTimeout)
+            throws InterruptedException {
+        long start = context.ticker().nanos();
+        try {
+            while (!result.isDone()) {
+                CompletableFuture<Boolean> next = checks.runPending();
+                Duration left = timeout.minusNanos(context.ticker().nanos() - start);
+                context.await(left.isNegative() ? Duration.ZERO : left, () -> anyOf(result, next), onTimeout);
+            }
+            return context.awaitForever(() -> result);
+        } finally {
+            result.cancel(false);
+        }
+    }
+
+    /** Throws as a blocking call does before it begins its operation. */
+    private void requireMayBlock() throws InterruptedException {
+        context.ensureNotInEventLoop();
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
     }
 }

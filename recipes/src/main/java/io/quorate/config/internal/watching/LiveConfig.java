@@ -57,6 +57,7 @@ public final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> impl
     private final Projection<SortedMap<Key, Entry>> entries = Projection.entries();
     private final RevisionLoader loader;
     private final ConfigSelector<T> selector;
+    private final CheckExecutor checks;
     private final Optional<StatusReporter> status;
     private final Optional<LastGoodConfig> lastGoodFile;
 
@@ -94,9 +95,9 @@ public final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> impl
         this.settings = settings;
         this.loader = new RevisionLoader(serialExecutor(), offers::setState);
         this.selector = new ConfigSelector<>(settings, this::runUnlessClosed, nextAttempt, new Decisions());
+        this.checks = new CheckExecutor(context(), settings.name(), this::runUnlessClosed);
         this.status = settings.publishStatus()
-                ? Optional.of(new StatusReporter(
-                        context(), settings, selector::answerTo, serialExecutor(), this::runUnlessClosed))
+                ? Optional.of(new StatusReporter(context(), settings, selector::answerTo, serialExecutor(), checks))
                 : Optional.empty();
         this.lastGoodFile = settings.lastGoodFile()
                 .map(path -> new LastGoodConfig(path, name(), context().backendAddress()));
@@ -167,7 +168,7 @@ public final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> impl
         ensureOpen();
         return rejections.add(rejection -> {
             if (!isClosed()) {
-                listener.accept(rejection);
+                checks.callListener(() -> listener.accept(rejection));
             }
         });
     }
@@ -335,7 +336,7 @@ public final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> impl
             unapplied.addAll(snapshot.changedKeys());
             ConfigSnapshot<T> after = ConfigSelector.copyOf(snapshot, snapshot.origin(), unapplied);
             try {
-                listener.accept(new Change<>(requireNonNullElse(applied, after), after));
+                checks.callListener(() -> listener.accept(new Change<>(requireNonNullElse(applied, after), after)));
             } catch (Throwable e) {
                 // The message may contain a value.
                 listenerFailure = Optional.of(

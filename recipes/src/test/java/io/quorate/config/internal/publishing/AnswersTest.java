@@ -104,7 +104,8 @@ final class AnswersTest {
         Difference difference = new Difference(
                 new Content(1, BEFORE),
                 new Content(0, UpdateParts.of(request.update()).applyTo(BEFORE)));
-        return new Answers(List.of(replies), List.of()).decide(request, BEFORE, difference, Optional.empty());
+        return new Answers(List.of(replies), List.of(), new SessionId(99))
+                .decide(request, BEFORE, difference, Optional.empty());
     }
 
     private static Reply reply(Set<String> unapplied, Consumer<KeyUsage> codec) {

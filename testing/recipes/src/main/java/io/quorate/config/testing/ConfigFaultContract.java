@@ -7,6 +7,7 @@ import io.quorate.OutcomeUnknownException;
 import io.quorate.Quorate;
 import io.quorate.SessionExpiredException;
 import io.quorate.config.ConfigPublisher;
+import io.quorate.config.ConfigRefusedException;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.ConfigWatcher;
 import io.quorate.spi.Session;
@@ -70,7 +71,8 @@ abstract class ConfigFaultContract extends ConfigFileContract {
         fixture().cut(session);
         eventually(() -> !watcher.isConnected(), "the connection is lost");
 
-        publish(b, ConfigUpdate.create().set("max", "6").remove("timeout"));
+        // The only instance cannot answer a check.
+        publish(b, ConfigUpdate.create().set("max", "6").remove("timeout").force());
         assertThat(watcher.current().value().max()).isEqualTo(5);
         fixture().restore(session);
 
@@ -111,7 +113,10 @@ abstract class ConfigFaultContract extends ConfigFileContract {
         try {
             await(publisher.publishAsync(update));
             return true;
-        } catch (BackendUnavailableException | OutcomeUnknownException | SessionExpiredException e) {
+        } catch (BackendUnavailableException
+                | OutcomeUnknownException
+                | SessionExpiredException
+                | ConfigRefusedException e) {
             return false;
         }
     }

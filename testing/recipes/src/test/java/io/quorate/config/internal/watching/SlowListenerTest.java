@@ -128,9 +128,10 @@ final class SlowListenerTest {
                 .openLazily(model.backend());
     }
 
-    /** Publishes, and lets the watch report it. */
+    /** Publishes without a check, which the busy watcher could not answer, and lets the watch report it. */
     private long publish(int min, int max) {
-        ConfigUpdate update = ConfigUpdate.create().set("min", "" + min).set("max", "" + max);
+        ConfigUpdate update =
+                ConfigUpdate.create().set("min", "" + min).set("max", "" + max).force();
         long revision =
                 model.await(operator.configPublisher(NAME).publishAsync(update)).revision();
         model.time().advance(Duration.ofMillis(50));
