@@ -8,8 +8,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers the keys for which a library's class has received another value than at startup. Its setters may be unable
- * to undo that value, so such a key needs a restart even after a rollback. Thread-safe.
+ * Remembers the keys for which a library's class, or one that is not plain, has received another value than at startup.
+ * Its setters may be unable to undo that value, so such a key needs a restart even after a rollback. Thread-safe.
  *
  * <p>A revision counts once the watcher has adopted it, because the watcher may decode its successor before the beans
  * are bound. A candidate that was only checked does not count.

@@ -2,6 +2,7 @@ package io.quorate.spring.internal.trial;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.net.URL;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -76,9 +77,9 @@ record Contents(CodeOrigin application) {
                         || application.includes(first.getClass()));
     }
 
-    /** These classes lack {@code equals}, but their string shows what they were compiled from. */
+    /** These classes lack {@code equals}, or it asks a name server. Their string shows what they were compiled from. */
     private static boolean isCompiled(Object value) {
-        return value instanceof Pattern || value instanceof DateTimeFormatter;
+        return value instanceof Pattern || value instanceof DateTimeFormatter || value instanceof URL;
     }
 
     /** Compares an array by its elements, without copying it. */

@@ -4,14 +4,15 @@ import static org.springframework.util.ReflectionUtils.getField;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.net.URL;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.BeanUtils;
 import org.springframework.beans.PropertyValues;
 import org.springframework.beans.factory.Aware;
 import org.springframework.beans.factory.config.InstantiationAwareBeanPostProcessor;
@@ -28,14 +29,14 @@ final class FreshBeans implements InstantiationAwareBeanPostProcessor {
     /** Ends the comparison of objects that refer to themselves. */
     private static final int MAX_DEPTH = 8;
 
-    private record Candidate(Class<?> type, CodeOrigin origin) {}
+    private record Candidate(Supplier<Object> blank, CodeOrigin origin) {}
 
     private final Map<String, Candidate> candidates = new ConcurrentHashMap<>();
     private final Set<String> fresh = ConcurrentHashMap.newKeySet();
 
     /** Examines a bean when Spring creates it. Its class must be the application's, and have a default constructor. */
-    void examine(String name, Class<?> type, CodeOrigin origin) {
-        candidates.put(name, new Candidate(type, origin));
+    void examine(String name, Supplier<Object> blank, CodeOrigin origin) {
+        candidates.put(name, new Candidate(blank, origin));
     }
 
     boolean contains(String name) {
@@ -54,7 +55,7 @@ final class FreshBeans implements InstantiationAwareBeanPostProcessor {
 
     private static boolean isFresh(Object bean, Candidate candidate) {
         try {
-            return areAlike(bean, BeanUtils.instantiateClass(candidate.type()), candidate.origin(), 0);
+            return areAlike(bean, candidate.blank().get(), candidate.origin(), 0);
         } catch (RuntimeException | LinkageError e) {
             // The application may never call this constructor, so its failure must not end the startup.
             return false;
@@ -63,6 +64,10 @@ final class FreshBeans implements InstantiationAwareBeanPostProcessor {
 
     /** Compares the application's objects field by field, and all others with {@code equals}. */
     private static boolean areAlike(@Nullable Object one, @Nullable Object other, CodeOrigin origin, int depth) {
+        if (one instanceof URL && other instanceof URL) {
+            // URL.equals asks a name server.
+            return one.toString().equals(other.toString());
+        }
         if (one == null || other == null || !origin.includes(one.getClass())) {
             return Objects.deepEquals(one, other);
         }

@@ -130,7 +130,7 @@ final class LibraryObjects extends AbstractBindHandler {
     }
 
     /** Returns whether Spring converts a string to a type without loading a class or asking a name server. */
-    private static boolean isSimple(Class<?> type) {
+    static boolean isSimple(Class<?> type) {
         return type == DataSize.class
                 || type == Secret.class
                 || type.getPackageName().equals("java.time")

@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -20,11 +21,20 @@ public interface PropertyUse {
      *
      * @param isNeededAtStart whether a problem here certainly fails the startup. A lazy bean may never be created
      * @param followsChanges whether the place uses a new value without a restart
+     * @param doubt why the place may keep something of a value that a refresh gives it, even after a rollback
      */
-    record Reader(boolean isNeededAtStart, boolean followsChanges) {
+    record Reader(boolean isNeededAtStart, boolean followsChanges, Optional<String> doubt) {
+
+        Reader(boolean isNeededAtStart, boolean followsChanges) {
+            this(isNeededAtStart, followsChanges, Optional.empty());
+        }
+
+        Reader withDoubt(Optional<String> reason) {
+            return new Reader(isNeededAtStart, followsChanges && reason.isEmpty(), reason);
+        }
 
         Reader neededIf(boolean condition) {
-            return new Reader(isNeededAtStart && condition, followsChanges);
+            return new Reader(isNeededAtStart && condition, followsChanges, doubt);
         }
     }
 

@@ -17,8 +17,8 @@ import org.springframework.util.ReflectionUtils;
  * the setters or constructors of such a class, because the application would then use a value that is never published.
  *
  * <p>It looks at the fields of the class, of its superclasses, and of the application's classes that it has as
- * properties. Kotlin stores the properties of a companion in such fields. It reads no code, so it does not see a setter
- * that writes to another class, to an array, or to a library's object.
+ * properties. Kotlin stores the properties of a companion in such fields. It reads no code. {@link CheckEffects} covers
+ * a setter that writes to another class.
  */
 final class StaticState {
 
@@ -48,6 +48,17 @@ final class StaticState {
         }
     }
 
+    /** Looks only at the static fields of a class and of its superclasses. May initialize the class. */
+    static boolean isDeclaredBy(Class<?> type, CodeOrigin application) {
+        StaticState search = new StaticState(application);
+        return fieldsOf(type)
+                .anyMatch(field -> Modifier.isStatic(field.getModifiers()) && search.canChange(field, null));
+    }
+
+    static boolean isLogger(Field field) {
+        return LOGGERS.contains(field.getType().getName());
+    }
+
     private boolean isIn(Class<?> type) {
         return application.includes(type)
                 && visited.add(type)
@@ -59,7 +70,7 @@ final class StaticState {
 
     private boolean canChange(Field field, @Nullable Object owner) {
         if (!Modifier.isFinal(field.getModifiers())) {
-            return !LOGGERS.contains(field.getType().getName());
+            return !isLogger(field);
         }
         Object value = field.trySetAccessible() ? ReflectionUtils.getField(field, owner) : null;
         return value != null && visited.add(value) && canChange(value);

@@ -249,6 +249,60 @@ class BeanShapes {
         }
     }
 
+    /** A plain class whose setters add to its collections. */
+    static class Adding {
+        private final Map<String, String> headers = new TreeMap<>(Map.of("accept", "all"));
+        private final List<String> audience = new ArrayList<>();
+
+        void setHeaders(Map<String, String> headers) {
+            this.headers.putAll(headers);
+        }
+
+        void setAudience(List<String> audience) {
+            this.audience.addAll(audience);
+        }
+
+        @Override
+        public String toString() {
+            return headers + " " + audience;
+        }
+    }
+
+    /** A refresh cannot give it the values of a restart. */
+    static class Filling extends Named {
+        private @Nullable String label;
+
+        @PostConstruct
+        void fill() {
+            label = requireNonNullElse(label, name);
+        }
+
+        void setLabel(String label) {
+            this.label = label;
+        }
+
+        @Override
+        public String toString() {
+            return name + " " + label;
+        }
+    }
+
+    /** A refresh cannot reset its flag. */
+    static class Flagging extends Named {
+        private boolean isCustom;
+
+        @Override
+        void setName(String name) {
+            super.setName(name);
+            isCustom = true;
+        }
+
+        @Override
+        public String toString() {
+            return name + " " + isCustom;
+        }
+    }
+
     /** The first matching entry of such a map counts, so their order matters. */
     static class Routes {
         private final Map<String, String> fixed = new LinkedHashMap<>(Map.of("health", "open"));
@@ -449,6 +503,24 @@ class BeanShapes {
     @ConfigurationProperties("shop.one-way")
     OneWay oneWay() {
         return new OneWay();
+    }
+
+    @Bean
+    @ConfigurationProperties("shop.adding")
+    Adding adding() {
+        return new Adding();
+    }
+
+    @Bean
+    @ConfigurationProperties("shop.filling")
+    Filling filling() {
+        return new Filling();
+    }
+
+    @Bean
+    @ConfigurationProperties("shop.flagging")
+    Flagging flagging() {
+        return new Flagging();
     }
 
     @Bean

@@ -37,6 +37,7 @@ import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.env.Environment;
@@ -209,15 +210,18 @@ final class ImportRefreshTest extends ImportFixture {
         assertThat(fee.getAsInt()).isEqualTo(2);
     }
 
+    @Import({Shop.class, Plain.class})
+    static class ShopWithPool {}
+
     @Test
     void statusNamesTheKeysThatNeedARestart() throws InterruptedException {
         prices.publish(set("greeting", "moin"));
-        start(Shop.class, IMPORT);
+        start(ShopWithPool.class, IMPORT);
         ConfigUpdate update = set("switches.checkout-enabled", "false")
                 .set("report", "0 0 0 * * *")
                 .set("currency", "CHF")
                 .remove("greeting")
-                .setAll(Map.of("discount", "5", "tax", "7", "shipping.days", "4"));
+                .setAll(Map.of("discount", "5", "tax", "7", "pool.size", "4"));
         List<String> kept = List.of("greeting", "report", "switches.checkout-enabled");
 
         assertThat(prices.check(update).restartKeys()).containsExactlyElementsOf(kept);

@@ -55,24 +55,13 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
  * or {@code afterPropertiesSet} but cannot be closed, or that is {@code ApplicationContextAware} or
  * {@code BeanFactoryAware}.
  *
- * <p>A class with setters has these limits. The guide has the same list.
- *
- * <ul>
- *   <li>Another thread can see half of a change.
- *   <li>A map without a setter gets a new entry at its end.
- *   <li>Removing a key can replace an optional nested object, or leave that object in place of null. It can also drop
- *       the entries that the application has added to a map.
- *   <li>A value that a setter or {@code @PostConstruct} has derived, collected or filled in can outlast its key.
- *   <li>A removed key keeps its value if its property has neither a getter nor a field. The status reports a failure.
- *   <li>A library's class can keep a withdrawn value until a restart. The status names the key until then.
- *   <li>The check can miss the removal of a required key, unless the bean equals a new object of its class.
- * </ul>
+ * <p>The status must not name the keys of a plain class, or of a bean in the refresh scope.
  */
 @Gate
 final class ImportRestartTest extends ImportFixture {
 
     private static final int STEPS = 12;
-    private static final Set<String> TOUCHED_BY_EACH_CHANGE = Set.of("scopedTarget.scoped", "initialized");
+    private static final Set<String> TOUCHED_BY_EACH_CHANGE = Set.of("scopedTarget.scoped", "initialized", "filling");
     private static final List<String> LAZY = List.of("lazyValue", "lazyPlain", "lazyService");
     private static final String REQUIRED = "shop.required.name";
 
@@ -82,7 +71,7 @@ final class ImportRestartTest extends ImportFixture {
                     "info.region eu us",
                     "shop.greeting moin hola",
                     "info.limit 1 2",
-                    "shop.plain.size 2 3 ${shop.getters.connect:4}",
+                    "shop.plain.size 2 3 ${info.limit:4}",
                     "shop.plain.zones a a,b",
                     "shop.plain.nested.name a ${info.region:b}",
                     "shop.plain.optional.name a b",
@@ -100,6 +89,12 @@ final class ImportRestartTest extends ImportFixture {
                     "shop.one-way.headers.trace on off",
                     "shop.one-way.audience shop shop,guest guest,shop",
                     "shop.one-way.uri http://other:81 http://localhost:82",
+                    "shop.adding.headers.accept json",
+                    "shop.adding.headers.trace on off",
+                    "shop.adding.audience shop shop,guest guest,shop",
+                    "shop.filling.name a b",
+                    "shop.filling.label x",
+                    "shop.flagging.name a b",
                     "shop.in-set-environment.name a b",
                     "shop.library.data-source-properties.debug on off",
                     "shop.routes.sorted.fr salut",
@@ -150,20 +145,27 @@ final class ImportRestartTest extends ImportFixture {
      * A bean and the keys that concern it.
      *
      * @param follows whether it must have the right values without a restart
+     * @param mayBeNamed whether the status may name its keys
      * @param keys the beginnings of those keys
      */
-    private record Shape(String bean, boolean follows, Function<Object, Object> values, List<String> keys) {
+    private record Shape(
+            String bean, boolean follows, boolean mayBeNamed, Function<Object, Object> values, List<String> keys) {
 
         static Shape live(String bean, String... keys) {
-            return new Shape(bean, true, String::valueOf, List.of(keys));
+            return new Shape(bean, true, false, String::valueOf, List.of(keys));
+        }
+
+        /** Returns a class that is not plain, but that gets the right values all the same. */
+        static Shape rebound(String bean, String... keys) {
+            return new Shape(bean, true, true, String::valueOf, List.of(keys));
         }
 
         static Shape kept(String bean, String key) {
-            return new Shape(bean, false, String::valueOf, List.of(key));
+            return new Shape(bean, false, true, String::valueOf, List.of(key));
         }
 
         static <T> Shape kept(String bean, String key, Class<T> type, Function<T, Object> values) {
-            return new Shape(bean, false, values.compose(type::cast), List.of(key));
+            return new Shape(bean, false, true, values.compose(type::cast), List.of(key));
         }
 
         boolean reads(String key) {
@@ -172,21 +174,24 @@ final class ImportRestartTest extends ImportFixture {
     }
 
     private static final List<Shape> SHAPES = List.of(
-            Shape.live("plain", "shop.plain.", "info.limit", "info.region", "shop.getters.connect"),
+            Shape.live("plain", "shop.plain.", "info.limit", "info.region"),
             Shape.live("outer", "shop.name"),
-            Shape.live("getters", "shop.getters."),
-            Shape.live("oneWay", "shop.one-way."),
-            Shape.live("inSetEnvironment", "shop.in-set-environment.", "info.region"),
+            Shape.rebound("getters", "shop.getters."),
+            Shape.rebound("oneWay", "shop.one-way."),
+            Shape.live("adding", "shop.adding."),
+            Shape.kept("filling", "shop.filling."),
+            Shape.kept("flagging", "shop.flagging."),
+            Shape.rebound("inSetEnvironment", "shop.in-set-environment.", "info.region"),
             Shape.live("routes", "shop.routes.", "info.region"),
             Shape.live(BeanShapes.WithBeanMethod.class.getName(), "shop.with-bean."),
             Shape.live("required", "shop.required."),
             Shape.live("withValue", "shop.with-value."),
-            Shape.live("fromBean", "shop.getters."),
-            Shape.live("fromChain", "shop.getters."),
+            Shape.rebound("fromBean", "shop.getters."),
+            Shape.rebound("fromChain", "shop.getters."),
             Shape.live("fromEnvironment", "info.region"),
             Shape.live("fromAware", "info.region"),
-            Shape.live("initialized", "shop.initialized."),
-            Shape.live("reopening", "shop.reopening.", "shop.initialized."),
+            Shape.rebound("initialized", "shop.initialized."),
+            Shape.rebound("reopening", "shop.reopening.", "shop.initialized."),
             Shape.live("scoped", "shop.scoped."),
             Shape.live("lazyPlain", "shop.lazy-plain."),
             Shape.kept("shop.fixed-" + BeanShapes.Fixed.class.getName(), "shop.fixed."),
@@ -208,6 +213,7 @@ final class ImportRestartTest extends ImportFixture {
             new Shape(
                     "mybatis-org.mybatis.spring.boot.autoconfigure.MybatisProperties",
                     false,
+                    true,
                     any -> "",
                     List.of("mybatis.")));
 
@@ -286,7 +292,7 @@ final class ImportRestartTest extends ImportFixture {
         try (ConfigurableApplicationContext restarted = restartOn(properties)) {
             for (Shape shape : SHAPES) {
                 boolean isNamed = status.restartKeys().stream().anyMatch(shape::reads);
-                if (shape.follows()) {
+                if (!shape.mayBeNamed()) {
                     assertThat(isNamed)
                             .as("%s needs a restart in %s", shape.bean(), input)
                             .isFalse();

@@ -160,7 +160,7 @@ final class StaticStateTest extends ImportFixture {
                         .plainKeys())
                 .containsExactly("direct.limit");
 
-        assertThat(apply(set("direct.limit", "5")).restartKeys()).isEmpty();
+        assertThat(apply(set("direct.limit", "5")).restartKeys()).containsExactly("direct.limit");
         assertThat(Direct.live).isEqualTo(5);
     }
 

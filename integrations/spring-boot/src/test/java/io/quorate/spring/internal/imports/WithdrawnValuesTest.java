@@ -82,6 +82,12 @@ final class WithdrawnValuesTest extends ImportFixture {
         assertThat(status.restartKeys()).isEmpty();
     }
 
+    /** The class is not plain, so the status names its keys although it has the right values. */
+    private static void assertNamed(Instance status, String... keys) {
+        assertThat(status.problem()).isEmpty();
+        assertThat(status.restartKeys()).containsExactly(keys);
+    }
+
     @Import(BeanShapes.class)
     @EnableConfigurationProperties({
         Injected.class,
@@ -109,7 +115,7 @@ final class WithdrawnValuesTest extends ImportFixture {
             apply(set(key, value));
             assertThat(bean.toString()).isNotEqualTo(atStart);
 
-            assertClean(apply(ConfigUpdate.rollbackTo(1)));
+            assertNamed(apply(ConfigUpdate.rollbackTo(1)), key);
             assertThat(bean).hasToString(atStart);
         }
     }
@@ -227,7 +233,7 @@ final class WithdrawnValuesTest extends ImportFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"shop.database.maximum-pool-size", "shop.fixed.size", "shop.init-method.name"})
+    @ValueSource(strings = {"shop.database.maximum-pool-size", "shop.fixed.size"})
     void rollbackClearsTheStatusIfNoLibraryWasBound(String key) throws IOException, InterruptedException {
         startShop();
 
@@ -352,7 +358,7 @@ final class WithdrawnValuesTest extends ImportFixture {
         Containers bean = startShop().getBean(Containers.class);
         Map<String, String> held = bean.headers;
 
-        assertClean(remove("shop.containers.headers.a"));
+        assertNamed(remove("shop.containers.headers.a"), "shop.containers.headers.a");
         apply(set("shop.containers.headers.c", "3"));
 
         assertThat(held).hasToString("{b=2, c=3}");
@@ -365,7 +371,7 @@ final class WithdrawnValuesTest extends ImportFixture {
         Containers bean = startShop().getBean(Containers.class);
         apply(set("shop.containers.host-list", "localhost other").set("shop.containers.level", "high"));
 
-        assertClean(apply(ConfigUpdate.rollbackTo(1)));
+        assertNamed(apply(ConfigUpdate.rollbackTo(1)), "shop.containers.host-list", "shop.containers.level");
 
         assertThat(bean.hosts).containsExactly("localhost");
         assertThat(bean.limit).isSameAs(Limit.LOW);
@@ -468,7 +474,7 @@ final class WithdrawnValuesTest extends ImportFixture {
         Checked bean = startShop().getBean(Checked.class);
         assertThat(apply(set("shop.checked.zones", "eu,moon")).problem()).isPresent();
 
-        assertClean(apply(ConfigUpdate.rollbackTo(1)));
+        assertNamed(apply(ConfigUpdate.rollbackTo(1)), "shop.checked.zones");
 
         assertThat(bean.zones).containsExactly("eu", "us");
     }

@@ -1,0 +1,445 @@
+package io.quorate.spring.internal.imports;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.config.ConfigUpdate;
+import io.quorate.config.Rollout;
+import io.quorate.support.Gate;
+import jakarta.annotation.PostConstruct;
+import jakarta.annotation.PreDestroy;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.cloud.context.config.annotation.RefreshScope;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
+import org.springframework.core.env.Environment;
+import org.springframework.util.Assert;
+
+/** The status is clean only for a class whose refresh equals a restart. */
+@Gate
+@SuppressWarnings("NonFinalStaticField") // Such fields are the subject.
+final class CleanStatusTest extends ImportFixture {
+
+    private static final String IMPORT = "quorate:prices?prefix=shop";
+    private static final Rollout AT_ONCE = Rollout.inStages("1").bake(Duration.ofMillis(1));
+
+    static class Timeout {
+        int timeout = 10;
+
+        int getTimeout() {
+            return timeout;
+        }
+
+        void setTimeout(int timeout) {
+            this.timeout = timeout;
+        }
+    }
+
+    static class TwoTimeouts extends Timeout {
+        @Nullable
+        Integer readTimeout;
+
+        void setReadTimeout(Integer readTimeout) {
+            this.readTimeout = readTimeout;
+        }
+    }
+
+    @ConfigurationProperties("shop.filled")
+    static class Filled extends TwoTimeouts {
+        @PostConstruct
+        void fill() {
+            if (readTimeout == null) {
+                readTimeout = timeout;
+            }
+        }
+    }
+
+    @ConfigurationProperties("shop.lazy")
+    static class FilledByGetter extends TwoTimeouts {
+        int getReadTimeout() {
+            if (readTimeout == null) {
+                readTimeout = timeout;
+            }
+            return readTimeout;
+        }
+    }
+
+    @ConfigurationProperties("shop.flag")
+    static class Flag extends Timeout {
+        boolean custom;
+
+        @Override
+        void setTimeout(int timeout) {
+            super.setTimeout(timeout);
+            custom = true;
+        }
+    }
+
+    /** Lombok gives each field a setter, so the flag looks like a property. */
+    @ConfigurationProperties("shop.settable-flag")
+    static class SettableFlag extends Timeout {
+        boolean custom;
+
+        @Override
+        void setTimeout(int timeout) {
+            super.setTimeout(timeout);
+            setCustom(true);
+        }
+
+        void setCustom(boolean custom) {
+            this.custom = custom;
+        }
+    }
+
+    @ConfigurationProperties("shop.collected")
+    static class Collected extends Timeout {
+        final List<Integer> all = new ArrayList<>();
+
+        List<Integer> getAll() {
+            return all;
+        }
+
+        @Override
+        void setTimeout(int timeout) {
+            all.add(timeout);
+        }
+    }
+
+    @ConfigurationProperties("shop.outer")
+    static class Outer {
+        final Flag inner = new Flag();
+
+        Flag getInner() {
+            return inner;
+        }
+    }
+
+    @ConfigurationProperties("shop.static")
+    static class WithStatic {
+        static volatile int live;
+
+        void setTimeout(int timeout) {
+            live = timeout;
+        }
+    }
+
+    @RefreshScope
+    @ConfigurationProperties("shop.scoped-static")
+    static class ScopedWithStatic extends WithStatic {}
+
+    @RefreshScope
+    static class ValueWithStatic {
+        static volatile int live;
+
+        @Value("${shop.value-static.timeout:0}")
+        void setTimeout(int timeout) {
+            live = Math.max(live, timeout);
+        }
+    }
+
+    static final class Client {
+        static volatile int timeout;
+
+        static void configure(int value) {
+            timeout = value;
+        }
+
+        private Client() {}
+    }
+
+    @ConfigurationProperties("shop.forwarding")
+    static class Forwarding extends Timeout {
+        @Override
+        void setTimeout(int timeout) {
+            super.setTimeout(timeout);
+            Client.configure(timeout);
+        }
+    }
+
+    /** The check cannot create an object like this bean, so nothing shows which elements are stale. */
+    @ConfigurationProperties("shop.adding")
+    static class Adding {
+        final List<Integer> timeout = new ArrayList<>();
+
+        Adding(Environment environment) {}
+
+        void setTimeout(List<Integer> more) {
+            if (timeout != null) {
+                timeout.addAll(more);
+            }
+        }
+    }
+
+    @Import({
+        Adding.class,
+        Filled.class,
+        FilledByGetter.class,
+        Flag.class,
+        SettableFlag.class,
+        Collected.class,
+        Outer.class,
+        WithStatic.class,
+        ScopedWithStatic.class,
+        ValueWithStatic.class,
+        Forwarding.class
+    })
+    static class Doubtful {}
+
+    @Test
+    void keysOfOtherClassesAreNamedUntilARestart() throws InterruptedException {
+        prices.publish(set("unused", "1"));
+        ApplicationContext shop = start(Doubtful.class, IMPORT);
+        List<String> keys = List.of(
+                "adding.timeout",
+                "collected.timeout",
+                "filled.timeout",
+                "flag.timeout",
+                "forwarding.timeout",
+                "lazy.timeout",
+                "outer.inner.timeout",
+                "scoped-static.timeout",
+                "settable-flag.timeout",
+                "static.timeout",
+                "value-static.timeout");
+        ConfigUpdate update = ConfigUpdate.create().checkWithin(LIMIT);
+        for (String key : keys) {
+            update = update.set(key, "30");
+        }
+
+        assertThat(apply(update).restartKeys()).isEqualTo(keys);
+        assertThat(shop.getBean(Filled.class).timeout).isEqualTo(30);
+
+        assertThat(apply(ConfigUpdate.rollbackTo(1)).restartKeys()).isEqualTo(keys);
+        assertThatThrownBy(() -> prices.rollOut(set("filled.timeout", "40"), AT_ONCE))
+                .hasMessageContaining("filled.timeout: it may need a restart");
+    }
+
+    /** Its static state is no concern of the classes that it is injected into. */
+    static class Pool {
+        static int created;
+
+        int size;
+
+        void resize(int size) {
+            this.size = size;
+        }
+    }
+
+    static final class Zones {
+        static final Set<String> KNOWN = new HashSet<>(Set.of("eu"));
+
+        static void check(String zone) {
+            Assert.isTrue(KNOWN.contains(zone), "unknown zone");
+        }
+
+        private Zones() {}
+    }
+
+    record Range(int min, int max) {}
+
+    @ConfigurationProperties("shop.plain")
+    static class Plain extends Timeout {
+        static final int MAX = 99;
+
+        final Logger log = LoggerFactory.getLogger(getClass());
+        final Pattern word = Pattern.compile("\\w+");
+        final Timeout nested = new Timeout();
+        final Map<String, Flag> flags = new HashMap<>();
+        final Pool pool;
+        String zone = "eu";
+        Range range = new Range(0, 1);
+
+        @Autowired
+        @Nullable
+        Environment environment;
+
+        Plain(Pool pool) {
+            this.pool = pool;
+        }
+
+        @Override
+        void setTimeout(int timeout) {
+            Assert.isTrue(timeout < MAX, "too long");
+            super.setTimeout(timeout);
+            if (pool != null) {
+                log.debug("resizing");
+                pool.resize(timeout);
+            }
+        }
+
+        void setZone(String zone) {
+            Zones.check(zone);
+            this.zone = zone;
+        }
+
+        void setRange(Range range) {
+            this.range = range;
+        }
+
+        Plain zone(String zone) {
+            this.zone = zone;
+            return this;
+        }
+
+        Timeout getNested() {
+            return nested;
+        }
+
+        Map<String, Flag> getFlags() {
+            return flags;
+        }
+    }
+
+    @RefreshScope
+    @ConfigurationProperties("shop.scoped")
+    static class Scoped extends Filled {}
+
+    @Import({Pool.class, Plain.class, Scoped.class})
+    static class Known {}
+
+    @Test
+    void plainAndScopedClassesStayCleanAndRollOut() throws InterruptedException {
+        ApplicationContext shop = start(Known.class, IMPORT);
+
+        prices.rollOut(set("plain.timeout", "30").set("scoped.timeout", "30"), AT_ONCE);
+
+        assertThat(awaitRevision(1).runs(1)).isTrue();
+        assertThat(shop.getBean(Pool.class).size).isEqualTo(30);
+    }
+
+    @RefreshScope
+    @ConfigurationProperties("shop.injected")
+    static class ScopedWithConstructor extends Timeout {
+        ScopedWithConstructor(Environment environment) {}
+    }
+
+    @Test
+    void scopedBeanWithAConstructorGetsItsFirstKey() throws InterruptedException {
+        Timeout bean = start(ScopedWithConstructor.class, IMPORT).getBean(ScopedWithConstructor.class);
+        assertThat(bean.getTimeout()).isEqualTo(10);
+
+        assertThat(apply(set("injected.timeout", "30")).runs(1)).isTrue();
+
+        assertThat(bean.getTimeout()).isEqualTo(30);
+    }
+
+    @ConfigurationProperties("shop.reader")
+    static class Reader {
+        @Autowired
+        Scoped scoped = new Scoped();
+
+        int seen;
+
+        @PostConstruct
+        void read() {
+            seen = scoped.getTimeout();
+        }
+    }
+
+    @ConfigurationProperties("shop.finder")
+    static class Finder {
+        final ApplicationContext context;
+        int seen;
+
+        Finder(ApplicationContext context) {
+            this.context = context;
+        }
+
+        @PostConstruct
+        void read() {
+            seen = context.getBean(Scoped.class).getTimeout();
+        }
+    }
+
+    /** A change binds this class again only if it concerns the class. */
+    @ConfigurationProperties("shop.reopening")
+    static class Reopening extends Reader {
+        int closings;
+
+        @PreDestroy
+        void close() {
+            closings++;
+        }
+    }
+
+    @Import({Scoped.class, Reopening.class})
+    static class WithResource {}
+
+    @Test
+    void closeableBeanOpensAgainOnlyIfItsScopedBeanChanges() throws InterruptedException {
+        Reopening bean = start(WithResource.class, IMPORT).getBean(Reopening.class);
+
+        apply(set("unused", "1"));
+        assertThat(bean.closings).isZero();
+
+        apply(set("scoped.timeout", "1"));
+        assertThat(bean.seen).isOne();
+    }
+
+    @Import({Scoped.class, Reader.class})
+    static class Injecting {}
+
+    @Import({Scoped.class, Finder.class})
+    static class Finding {}
+
+    @Test
+    void initCallbackSeesThePresentValuesOfAScopedBean() throws InterruptedException {
+        Reader reader = start(Injecting.class, IMPORT).getBean(Reader.class);
+
+        for (int timeout = 1; timeout <= 3; timeout++) {
+            assertThat(apply(set("scoped.timeout", "" + timeout)).runs(timeout)).isTrue();
+            assertThat(reader.seen).isEqualTo(timeout);
+        }
+    }
+
+    @Test
+    void initCallbackSeesAScopedBeanThatItLooksUp() throws InterruptedException {
+        Finder finder = start(Finding.class, IMPORT).getBean(Finder.class);
+
+        apply(set("scoped.timeout", "1"));
+
+        assertThat(finder.seen).isOne();
+    }
+
+    /** The reader's callback creates the scoped copy before the later bean has its new value. */
+    @Import(Reader.class)
+    static class Chain {
+        @Bean
+        @ConfigurationProperties("shop.later")
+        Timeout later() {
+            return new Timeout();
+        }
+
+        @Bean
+        @RefreshScope
+        Scoped copy(Timeout later) {
+            Scoped copy = new Scoped();
+            copy.setTimeout(later.getTimeout());
+            return copy;
+        }
+    }
+
+    @Test
+    void initCallbackSeesAValueThatPassesThroughTheScope() throws InterruptedException {
+        Reader reader = start(Chain.class, IMPORT).getBean(Reader.class);
+
+        apply(set("later.timeout", "1"));
+
+        assertThat(reader.seen).isOne();
+    }
+}
