@@ -19,9 +19,9 @@ import java.lang.annotation.Target;
  * }
  * </pre>
  *
- * <p>Call the method from another bean. As with {@code @Transactional}, a call on {@code this} ignores the annotation,
- * and takes no lock. If Quorate cannot apply the lock to the method, for example because the method is final, the
- * application fails at startup.
+ * <p>Call the method from another bean. As with {@code @Transactional}, a call on {@code this} ignores the annotation.
+ * The application fails at startup if Quorate finds such a call that has no lock. It also fails if Quorate cannot apply
+ * the lock to the method, for example because the method is final or returns a {@code Stream}.
  *
  * <p>Quorate takes the lock before the method's transaction begins, and releases the lock after the transaction has
  * ended. If the caller has already begun a transaction, the lock lasts until that transaction has ended. If the lock is
@@ -34,7 +34,8 @@ import java.lang.annotation.Target;
  *
  * <p>The lock does not refresh JPA entities. An entity may be stale if the caller read it before taking the lock, or if
  * it comes from Hibernate's second-level cache. Refresh the entity inside the method, or give it a {@code @Version}
- * field.
+ * field. With open-in-view or that cache, an entity without that field fails the startup, unless you have set
+ * {@code quorate.warn-of-stale-entities}.
  *
  * <p>The <i>lease</i> represents your hold on the lock. To get it, use {@link CurrentLease}, or declare a parameter of
  * type {@link io.quorate.lease.LockLease}. Quorate ignores what the caller passes for that parameter, and passes the

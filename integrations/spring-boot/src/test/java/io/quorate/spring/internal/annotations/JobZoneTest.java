@@ -104,6 +104,23 @@ final class JobZoneTest extends ImportFixture {
     }
 
     @Test
+    void checkRefusesAPublishedCronWithoutAZone() throws InterruptedException {
+        runIn("Europe/Berlin");
+        start(ZonedReport.class, IMPORT);
+
+        assertThat(prices.check(set("cron", "0 0 3 * * *")).reasons())
+                .singleElement()
+                .asString()
+                .contains("zone = \"Europe/Berlin\"");
+        assertThat(prices.check(set("cron", "0 */5 * * * *")).reasons()).isEmpty();
+        assertThat(prices.check(set("cron", "-")).reasons()).isEmpty();
+        assertThat(prices.check(set("cron", "61 * * * *")).reasons()).hasSize(1);
+
+        prices.publish(set("cron", "0 0 3 * * *").set("zone", "UTC"));
+        assertThat(prices.check(set("zone", "")).reasons()).hasSize(1);
+    }
+
+    @Test
     void storedCronFailsAtStartupInsteadOfFallingBack() throws InterruptedException {
         runIn("Europe/Berlin");
         prices.publish(set("cron", "-"));

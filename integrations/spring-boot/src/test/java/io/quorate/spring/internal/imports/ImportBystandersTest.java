@@ -322,6 +322,7 @@ final class ImportBystandersTest extends ImportFixture {
         @ClusterScheduled(
                 name = "stock",
                 cron = "${shop.cron:* * * * * *}",
+                zone = "UTC",
                 every = "${shop.every:}",
                 retries = "${shop.retries:0}")
         void countStock() {

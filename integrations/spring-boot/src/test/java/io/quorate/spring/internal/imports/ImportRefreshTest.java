@@ -174,7 +174,7 @@ final class ImportRefreshTest extends ImportFixture {
     static class Jobs {
         final AtomicInteger runs = new AtomicInteger();
 
-        @ClusterScheduled(name = "stock", cron = "${shop.stock:-}")
+        @ClusterScheduled(name = "stock", cron = "${shop.stock:-}", zone = "UTC")
         void countStock() {
             runs.incrementAndGet();
         }

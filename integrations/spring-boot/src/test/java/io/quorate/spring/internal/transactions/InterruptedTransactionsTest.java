@@ -146,8 +146,9 @@ final class InterruptedTransactionsTest {
 
         // The starter knows only the leases of annotated methods. An explicit fence refuses the commit instead.
         boolean hasOnlyAFence = task == Task.LOCK_RUN && call == Call.FENCED_TRANSACTIONAL;
+        boolean reportsLoss = hasOnlyAFence || call == Call.LOCKED_TRANSACTIONAL;
         assertThat(outcome.join().failure())
-                .isInstanceOf(hasOnlyAFence ? OwnershipLostException.class : InterruptedException.class);
+                .isInstanceOf(reportsLoss ? OwnershipLostException.class : InterruptedException.class);
         assertThat(outcome.join().isInterrupted()).as("the task is interrupted").isTrue();
         assertThat(SERVER.query("select count(*) from orders")).isEqualTo("0");
         await("the connection is open, and has no transaction")
