@@ -90,6 +90,15 @@ public interface ConfigCodec<T> {
         void needsRestart(String key);
 
         /**
+         * Reports a key that may need a restart, and lets {@link ConfigPublisher#status()} say why.
+         *
+         * @param reason a readable explanation that contains no value, or an empty string if there is none
+         */
+        default void needsRestart(String key, String reason) {
+            needsRestart(key);
+        }
+
+        /**
          * Reports that the application may use a key, but that the codec cannot validate the key's value. For example,
          * the codec may not know which code reads the key, or validating the value may have side effects. The publisher
          * receives a warning about the first 100 keys that you report in this way.

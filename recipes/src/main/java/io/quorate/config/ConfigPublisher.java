@@ -445,6 +445,7 @@ public interface ConfigPublisher {
          *     exception, or the health check failed during a canary
          * @param ignoredKeys the keys of the accepted revision that the watcher's codec does not know; at most 100
          * @param restartKeys the keys of the accepted revision that may take effect only after a restart; at most 100
+         * @param restartReasons why they may need a restart, as far as the watcher's codec has said so; at most 100
          */
         public record Instance(
                 String owner,
@@ -454,7 +455,21 @@ public interface ConfigPublisher {
                 Optional<Refusal> refusal,
                 Optional<String> problem,
                 List<String> ignoredKeys,
-                List<String> restartKeys) {
+                List<String> restartKeys,
+                List<String> restartReasons) {
+
+            /** Creates the status of an instance that gives no reasons for a restart. */
+            public Instance(
+                    String owner,
+                    SessionId session,
+                    long revision,
+                    Optional<ConfigSnapshot.Origin> origin,
+                    Optional<Refusal> refusal,
+                    Optional<String> problem,
+                    List<String> ignoredKeys,
+                    List<String> restartKeys) {
+                this(owner, session, revision, origin, refusal, problem, ignoredKeys, restartKeys, List.of());
+            }
 
             /** Escapes unprintable characters in the owner name, the problem and the keys. */
             public Instance {
@@ -462,6 +477,8 @@ public interface ConfigPublisher {
                 problem = problem.map(Printable::printable);
                 ignoredKeys = ignoredKeys.stream().map(Printable::printable).toList();
                 restartKeys = restartKeys.stream().map(Printable::printable).toList();
+                restartReasons =
+                        restartReasons.stream().map(Printable::printable).toList();
             }
 
             /**
@@ -535,7 +552,10 @@ public interface ConfigPublisher {
         }
 
         private String describe(Instance instance) {
-            String restart = "may need a restart for " + String.join(", ", instance.restartKeys());
+            String restart = "may need a restart for " + String.join(", ", instance.restartKeys())
+                    + instance.restartReasons().stream()
+                            .map(reason -> " (" + reason + ")")
+                            .collect(Collectors.joining());
             if (instance.hasAccepted(revision)) {
                 return restart;
             }

@@ -22,6 +22,7 @@ import java.util.TreeSet;
  *     application
  * @param restartKeys the keys whose new values may take effect only after a restart,
  *     {@linkplain ConfigCodec.KeyReport#needsRestart according to the codec}
+ * @param restartReasons the sorted reasons that the codec has given for those keys, if any
  * @param loadedAt when this process read the configuration; for display
  */
 public record ConfigSnapshot<T>(
@@ -31,13 +32,28 @@ public record ConfigSnapshot<T>(
         Set<String> changedKeys,
         Set<String> ignoredKeys,
         @Incubating Set<String> restartKeys,
+        @Incubating Set<String> restartReasons,
         Instant loadedAt) {
+
+    /** Creates a snapshot without reasons for a restart. */
+    @ForAuthors
+    public ConfigSnapshot(
+            T value,
+            long revision,
+            Origin origin,
+            Set<String> changedKeys,
+            Set<String> ignoredKeys,
+            Set<String> restartKeys,
+            Instant loadedAt) {
+        this(value, revision, origin, changedKeys, ignoredKeys, restartKeys, Set.of(), loadedAt);
+    }
 
     /** Copies the sets. Later releases of Quorate may add components to this record. */
     @ForAuthors
     public ConfigSnapshot {
         changedKeys = Collections.unmodifiableSet(new TreeSet<>(changedKeys));
         restartKeys = Collections.unmodifiableSet(new TreeSet<>(restartKeys));
+        restartReasons = Collections.unmodifiableSet(new TreeSet<>(restartReasons));
         ignoredKeys = Collections.unmodifiableSet(new TreeSet<>(ignoredKeys));
     }
 

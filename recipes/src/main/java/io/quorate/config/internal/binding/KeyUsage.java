@@ -23,6 +23,7 @@ public final class KeyUsage implements ConfigCodec.KeyReport {
     private final Set<String> plain = new HashSet<>();
     private final Set<String> secret = new HashSet<>();
     private final Set<String> restart = new TreeSet<>();
+    private final Set<String> restartReasons = new TreeSet<>();
     private final Set<String> unchecked = new LinkedHashSet<>();
     private Optional<Map<String, String>> inEffect = Optional.empty();
     private boolean forbidsFallback;
@@ -45,6 +46,14 @@ public final class KeyUsage implements ConfigCodec.KeyReport {
     @Override
     public void needsRestart(String key) {
         restart.add(key);
+    }
+
+    @Override
+    public void needsRestart(String key, String reason) {
+        restart.add(key);
+        if (!reason.isEmpty()) {
+            restartReasons.add(reason);
+        }
     }
 
     @Override
@@ -89,6 +98,10 @@ public final class KeyUsage implements ConfigCodec.KeyReport {
 
     public Set<String> restartKeys() {
         return restart;
+    }
+
+    public Set<String> restartReasons() {
+        return restartReasons;
     }
 
     public Set<String> uncheckedKeys() {

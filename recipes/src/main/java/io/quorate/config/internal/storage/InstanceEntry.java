@@ -95,6 +95,8 @@ public record InstanceEntry(Key key, Instance instance, Fields fields) {
                 .put("origin", snapshot.origin().name())
                 .put("ignored", lines(snapshot.ignoredKeys().stream()))
                 .put("restart", lines(snapshot.restartKeys().stream())));
+        current.filter(snapshot -> !snapshot.restartReasons().isEmpty())
+                .ifPresent(snapshot -> fields.put("why", lines(snapshot.restartReasons().stream())));
         rejection.ifPresent(refused -> fields.put("refused", refused.revision())
                 .put("reason", printable(String.join("; ", refused.reasons()), MAX_TEXT)));
         problem.ifPresent(text -> fields.put("problem", printable(text, MAX_TEXT)));
@@ -176,7 +178,8 @@ public record InstanceEntry(Key key, Instance instance, Fields fields) {
                                         .map(reason -> new Status.Refusal(fields.number("refused"), reason)),
                                 fields.find("problem"),
                                 fields.get("ignored").lines().toList(),
-                                fields.get("restart").lines().toList()),
+                                fields.get("restart").lines().toList(),
+                                fields.get("why").lines().toList()),
                         fields));
     }
 

@@ -407,6 +407,7 @@ final class ConfigSelector<T> {
                 content.entries().differenceTo(before),
                 usage.unknownKeys().keySet(),
                 usage.restartKeys(),
+                usage.restartReasons(),
                 settings.clock().instant());
         current = new Current<>(content, snapshot);
         rejection = remaining;
@@ -484,7 +485,14 @@ final class ConfigSelector<T> {
     /** Returns a snapshot with another origin and other changed keys. */
     static <T> ConfigSnapshot<T> copyOf(ConfigSnapshot<T> old, Origin origin, Set<String> changedKeys) {
         return new ConfigSnapshot<>(
-                old.value(), old.revision(), origin, changedKeys, old.ignoredKeys(), old.restartKeys(), old.loadedAt());
+                old.value(),
+                old.revision(),
+                origin,
+                changedKeys,
+                old.ignoredKeys(),
+                old.restartKeys(),
+                old.restartReasons(),
+                old.loadedAt());
     }
 
     /**

@@ -450,6 +450,11 @@ public final class ConfigCommand extends Subcommand.Group {
                     .ifPresent(canary -> parent.messages()
                             .println(Output.escaped((canary.isRollout() ? "the rollout of revision " : "canary ")
                                     + canary.revision() + " by " + canary.author() + " is for " + canary.instances())));
+            for (Status.Instance instance : status.instances()) {
+                for (String reason : instance.restartReasons()) {
+                    parent.messages().println(Output.escaped(instance.owner() + " may need a restart: " + reason));
+                }
+            }
             boolean areWell = status.instances().stream()
                     .allMatch(each ->
                             each.runs(expected(status, each)) && each.refusal().isEmpty());

@@ -13,6 +13,7 @@ import io.quorate.spring.internal.trial.PropertyUse;
 import io.quorate.spring.internal.trial.PropertyUses;
 import io.quorate.spring.internal.trial.RecordingSource;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -87,7 +88,7 @@ final class ImportCodec implements ConfigCodec<ImportCodec.Imported> {
     /** The values with which Spring has created the beans; null while they load. */
     private volatile @Nullable Imported initial;
 
-    private volatile LibraryKeys libraryKeys = new LibraryKeys(Optional::empty);
+    private volatile LastingKeys lastingKeys = new LastingKeys(Optional::empty);
 
     /**
      * The places, such as {@code @Value} fields, that fail the check although the application has started, so the check
@@ -149,7 +150,7 @@ final class ImportCodec implements ConfigCodec<ImportCodec.Imported> {
      * @param adopted returns the values that the watcher has adopted last
      */
     void onLoaded(Imported values, Supplier<Optional<Imported>> adopted) {
-        libraryKeys = new LibraryKeys(adopted);
+        lastingKeys = new LastingKeys(adopted);
         initial = values;
     }
 
@@ -177,9 +178,9 @@ final class ImportCodec implements ConfigCodec<ImportCodec.Imported> {
             report(entries, candidate, trial, keys);
             Differences changes = changesOf(candidate.imported(), trial);
             restartKeys(changes).forEach(keys::needsRestart);
-            libraryKeys
-                    .onDecoded(candidate.imported(), changes.keys(each -> each.reboundInLibraries()::contains))
-                    .forEach(keys::needsRestart);
+            Map<String, String> lasting = lastingKeys.leftoversOf(candidate.imported(), trial, this::trial);
+            lasting.putAll(changes.doubts());
+            lastingKeys.onDecoded(candidate.imported(), lasting).forEach(keys::needsRestart);
             return accepted(candidate.imported(), trial);
         });
     }
@@ -285,6 +286,17 @@ final class ImportCodec implements ConfigCodec<ImportCodec.Imported> {
             Set<String> keys = new HashSet<>();
             trials.forEach(each -> keys.addAll(each.getKey().keysOf(choice.apply(each.getValue()), properties)));
             return keys;
+        }
+
+        /** Returns the keys that a refresh passes to an object that may not give them up, each with the reason. */
+        Map<String, String> doubts() {
+            Map<String, String> doubts = new HashMap<>();
+            trials.forEach(each -> each.getValue().doubts().forEach((property, reason) -> {
+                if (properties.contains(property) && each.getKey().keys().containsKey(property)) {
+                    doubts.put(each.getKey().keys().get(property), reason);
+                }
+            }));
+            return doubts;
         }
     }
 

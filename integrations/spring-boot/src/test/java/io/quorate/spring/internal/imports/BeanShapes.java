@@ -113,7 +113,7 @@ class BeanShapes {
 
         @Override
         public String toString() {
-            return List.of(nested, zones, size, limit) + " " + optional;
+            return List.of(nested, zones, size, limit).toString();
         }
     }
 
@@ -251,7 +251,7 @@ class BeanShapes {
 
     /** A plain class whose setters add to its collections. */
     static class Adding {
-        private final Map<String, String> headers = new TreeMap<>(Map.of("accept", "all"));
+        final Map<String, String> headers = new LinkedHashMap<>(Map.of("accept", "all"));
         private final List<String> audience = new ArrayList<>();
 
         void setHeaders(Map<String, String> headers) {
@@ -264,7 +264,7 @@ class BeanShapes {
 
         @Override
         public String toString() {
-            return headers + " " + audience;
+            return audience.toString();
         }
     }
 
@@ -332,7 +332,7 @@ class BeanShapes {
 
         @Override
         public String toString() {
-            return sorted + " " + new TreeMap<>(fixed) + " " + settable;
+            return sorted + " " + settable;
         }
     }
 

@@ -225,6 +225,11 @@ final class CleanStatusTest extends ImportFixture {
         assertThat(shop.getBean(Filled.class).timeout).isEqualTo(30);
 
         assertThat(apply(ConfigUpdate.rollbackTo(1)).restartKeys()).isEqualTo(keys);
+        assertThat(prices.status().toString())
+                .contains(
+                        "(Filled has an init callback; give it @RefreshScope)",
+                        "(Flag keeps state in Flag.custom; give it @RefreshScope)",
+                        "(WithStatic has or changes static state; keep its values in instance fields)");
         assertThatThrownBy(() -> prices.rollOut(set("filled.timeout", "40"), AT_ONCE))
                 .hasMessageContaining("filled.timeout: it may need a restart");
     }

@@ -55,7 +55,8 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
  * or {@code afterPropertiesSet} but cannot be closed, or that is {@code ApplicationContextAware} or
  * {@code BeanFactoryAware}.
  *
- * <p>The status must not name the keys of a plain class, or of a bean in the refresh scope.
+ * <p>The status must not name the keys of a bean in the refresh scope, or those of a plain class. The exceptions are
+ * the keys of an optional nested object, and of an ordered map that no setter replaces.
  */
 @Gate
 final class ImportRestartTest extends ImportFixture {
@@ -91,6 +92,7 @@ final class ImportRestartTest extends ImportFixture {
                     "shop.one-way.uri http://other:81 http://localhost:82",
                     "shop.adding.headers.accept json",
                     "shop.adding.headers.trace on off",
+                    "shop.adding.headers.agent a",
                     "shop.adding.audience shop shop,guest guest,shop",
                     "shop.filling.name a b",
                     "shop.filling.label x",
@@ -174,15 +176,27 @@ final class ImportRestartTest extends ImportFixture {
     }
 
     private static final List<Shape> SHAPES = List.of(
-            Shape.live("plain", "shop.plain.", "info.limit", "info.region"),
+            Shape.live(
+                    "plain", "shop.plain.nested.", "shop.plain.size", "shop.plain.zones", "info.limit", "info.region"),
+            Shape.kept(
+                    "plain",
+                    "shop.plain.optional.",
+                    BeanShapes.Plain.class,
+                    plain -> String.valueOf(plain.getOptional())),
             Shape.live("outer", "shop.name"),
             Shape.rebound("getters", "shop.getters."),
             Shape.rebound("oneWay", "shop.one-way."),
-            Shape.live("adding", "shop.adding."),
+            Shape.live("adding", "shop.adding.audience"),
+            Shape.kept("adding", "shop.adding.headers.", BeanShapes.Adding.class, adding -> adding.headers.toString()),
             Shape.kept("filling", "shop.filling."),
             Shape.kept("flagging", "shop.flagging."),
             Shape.rebound("inSetEnvironment", "shop.in-set-environment.", "info.region"),
-            Shape.live("routes", "shop.routes.", "info.region"),
+            Shape.live("routes", "shop.routes.sorted.", "shop.routes.settable.", "info.region"),
+            Shape.kept(
+                    "routes",
+                    "shop.routes.fixed.",
+                    BeanShapes.Routes.class,
+                    routes -> routes.getFixed().toString()),
             Shape.live(BeanShapes.WithBeanMethod.class.getName(), "shop.with-bean."),
             Shape.live("required", "shop.required."),
             Shape.live("withValue", "shop.with-value."),
@@ -301,17 +315,10 @@ final class ImportRestartTest extends ImportFixture {
                     Object wanted = shape.values().apply(restarted.getBean(shape.bean()));
                     assertThat(shape.values().apply(shop.getBean(shape.bean())))
                             .as("%s in %s", shape.bean(), input)
-                            .isIn(wanted, shape.bean().equals("plain") ? withLeftOverObject(wanted) : wanted);
+                            .isEqualTo(wanted);
                 }
             }
         }
-    }
-
-    /** The optional object can stay with its defaults, once it has had both a key and a value from a placeholder. */
-    private String withLeftOverObject(Object plain) {
-        boolean hadBoth = revisions.stream()
-                .anyMatch(each -> each.containsKey("info.limit") && each.containsKey("shop.plain.optional.name"));
-        return hadBoth ? plain.toString().replaceAll("null$", "none8") : plain.toString();
     }
 
     private static boolean exists(ConfigurableApplicationContext shop, Shape shape) {

@@ -120,7 +120,7 @@ final class WithdrawnValuesTest extends ImportFixture {
         }
     }
 
-    /** A restart gives null. The guide says that the object may stay. */
+    /** A restart gives null, but the object may stay. */
     @Test
     void optionalObjectThatStaysHasNoWithdrawnValue() throws IOException, InterruptedException {
         prices.publish(set("info.limit", "1").set("shop.plain.optional.name", "a"));
@@ -128,9 +128,19 @@ final class WithdrawnValuesTest extends ImportFixture {
                 startShop("shop.plain.optional.limit=${info.limit:}").getBean("plain", BeanShapes.Plain.class);
 
         remove("info.limit");
-        assertClean(remove("shop.plain.optional.name"));
+        assertNamed(remove("shop.plain.optional.name"), "shop.plain.optional.name");
 
         assertThat(String.valueOf(plain.getOptional())).isIn("null", "none8");
+    }
+
+    @Test
+    void statusNamesAnEntryThatIsInTheWrongPlace() throws IOException, InterruptedException {
+        startShop();
+
+        assertClean(apply(set("shop.routes.fixed.b", "x")));
+        assertClean(apply(set("shop.routes.fixed.c", "x")));
+
+        assertNamed(apply(set("shop.routes.fixed.a", "x")), "shop.routes.fixed.a");
     }
 
     @ConfigurationProperties("shop.aware")
