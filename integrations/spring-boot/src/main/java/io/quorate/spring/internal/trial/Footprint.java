@@ -22,15 +22,20 @@ import java.util.stream.Stream;
  * @param used the fields that it reads or writes
  * @param assigned the fields that it assigns, apart from those that a constructor gives a new object
  * @param changed those fields, and the fields whose collection or atomic variable it may modify
+ * @param stored the changed fields that may keep a value, unlike a counter or a queue
+ * @param closes whether it may close an object, such as the pool that it replaces
  * @param clears whether it empties a collection or a map
  * @param looksUpBeans whether it may ask Spring for a bean
  * @param setsJdk whether it calls a static setter of the JDK, such as {@code System.setProperty}
- * @param callsOut whether it uses a static member of a library or the JDK, which may keep a value that we cannot see
+ * @param callsOut whether it uses a static member of a library or the JDK, which may keep a value that we cannot see.
+ *     Also whether it replaces a static object that it closes. Only another call can take back either
  */
 record Footprint(
         Set<Field> used,
         Set<Field> assigned,
         Set<Field> changed,
+        Set<Field> stored,
+        boolean closes,
         boolean clears,
         boolean looksUpBeans,
         boolean setsJdk,
@@ -79,6 +84,13 @@ record Footprint(
         private static final Pattern MODIFIER = Pattern.compile(
                 "(add|put|set|remove|retain|replace|compute|merge|clear|offer|push|getAnd|compareAnd).*|.*AndGet");
 
+        /** The modifiers with which many threads count or collect. To undo one would also undo those of the others. */
+        private static final Pattern COUNTER =
+                Pattern.compile("merge|offer.*|getAnd(Add|Increment|Decrement)|(add|increment|decrement)AndGet");
+
+        private static final Pattern CLOSER =
+                Pattern.compile("(close|shutdown|cancel|stop|dispose|destroy|disconnect|interrupt)([A-Z].*)?");
+
         /**
          * The methods of {@code BeanFactory} and {@code ObjectProvider}. Static holders of the context copy their
          * names.
@@ -98,6 +110,8 @@ record Footprint(
             Set<Field> used = new HashSet<>();
             Set<Field> assigned = new HashSet<>();
             Set<Field> changed = new HashSet<>();
+            Set<Field> stored = new HashSet<>();
+            boolean closes = false;
             boolean clears = false;
             boolean looksUpBeans = false;
             boolean setsJdk = false;
@@ -107,12 +121,12 @@ record Footprint(
             while (!open.isEmpty() && visited.size() < MAX_METHODS) {
                 Executable method = open.remove();
                 Class<?> owner = method.getDeclaringClass();
-                MethodCode code =
-                        classes.computeIfAbsent(owner, MethodCode::readAll).get(MethodCode.signatureOf(method));
+                MethodCode code = codeOf(owner).get(MethodCode.signatureOf(method));
                 if (code == null || !visited.add(method)) {
                     continue;
                 }
-                addFields(method, code, used, assigned, changed);
+                addFields(method, code, used, assigned, changed, stored);
+                closes |= mayCloseOlderObject(code);
                 for (Reference call : code.calls()) {
                     boolean isOfJdk =
                             call.owner().startsWith("java/") || call.owner().startsWith("javax/");
@@ -129,15 +143,34 @@ record Footprint(
             }
             used.addAll(assigned);
             changed.addAll(assigned);
+            stored.addAll(assigned);
+            callsOut |= closes && stored.stream().anyMatch(field -> Modifier.isStatic(field.getModifiers()));
             callsOut |= setsJdk || used.stream().anyMatch(this::holdsLibraryObject);
             return new Footprint(
                     Set.copyOf(used),
                     Set.copyOf(assigned),
                     Set.copyOf(changed),
+                    Set.copyOf(stored),
+                    closes,
                     clears,
                     looksUpBeans,
                     setsJdk,
                     callsOut);
+        }
+
+        private Map<String, MethodCode> codeOf(Class<?> owner) {
+            return classes.computeIfAbsent(owner, MethodCode::readAll);
+        }
+
+        /** A {@code try} with resources closes what it has opened. The compiler gives it {@code addSuppressed}. */
+        private static boolean mayCloseOlderObject(MethodCode code) {
+            List<String> calls = code.calls().stream()
+                    .filter(call -> !call.isStatic())
+                    .map(Reference::name)
+                    .toList();
+            return calls.stream()
+                    .filter(CLOSER.asMatchPredicate())
+                    .anyMatch(name -> !name.equals("close") || !calls.contains("addSuppressed"));
         }
 
         private boolean holdsLibraryObject(Field field) {
@@ -155,18 +188,31 @@ record Footprint(
         }
 
         private void addFields(
-                Executable method, MethodCode code, Set<Field> used, Set<Field> assigned, Set<Field> changed) {
+                Executable method,
+                MethodCode code,
+                Set<Field> used,
+                Set<Field> assigned,
+                Set<Field> changed,
+                Set<Field> stored) {
             Class<?> owner = method.getDeclaringClass();
-            boolean modifies = code.calls().stream()
-                    .anyMatch(call -> call.owner().startsWith("java/util/")
-                            && !call.isStatic()
-                            && MODIFIER.matcher(call.name()).matches());
+            List<String> modifiers = code.calls().stream()
+                    .filter(call -> call.owner().startsWith("java/util/") && !call.isStatic())
+                    .map(Reference::name)
+                    .filter(MODIFIER.asMatchPredicate())
+                    .toList();
             for (Reference read : code.reads()) {
                 read.field(owner).filter(field -> !field.isSynthetic()).ifPresent(field -> {
                     used.add(field);
                     // A constructor usually copies a static collection of defaults into its own.
-                    if (modifies && isContainer(field.getType()) && method instanceof Method && !isOwnConstant(field)) {
+                    if (!modifiers.isEmpty()
+                            && isContainer(field.getType())
+                            && method instanceof Method
+                            && !isOwnConstant(field)
+                            && !isUnmodifiable(field)) {
                         changed.add(field);
+                        if (!modifiers.stream().allMatch(COUNTER.asMatchPredicate())) {
+                            stored.add(field);
+                        }
                     }
                 });
             }
@@ -181,6 +227,13 @@ record Footprint(
         private boolean isOwnConstant(Field field) {
             return Modifier.isStatic(field.getModifiers())
                     && field.getDeclaringClass().isAssignableFrom(type);
+        }
+
+        /** Reads the code instead of the value, because it may be too early to initialize the field's class. */
+        boolean isUnmodifiable(Field field) {
+            return Modifier.isFinal(field.getModifiers())
+                    && codeOf(field.getDeclaringClass()).values().stream()
+                            .anyMatch(code -> code.unmodifiable().contains(field.getName()));
         }
 
         private List<Executable> targetsOf(Reference call, Executable caller) {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.asm.ClassReader;
@@ -23,8 +24,15 @@ import org.springframework.asm.Type;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
-/** The fields and methods that the code of one method refers to, according to its class file. */
-record MethodCode(List<Reference> reads, List<Reference> writes, List<Reference> calls) {
+/**
+ * The fields and methods that the code of one method refers to, according to its class file.
+ *
+ * @param unmodifiable the names of the fields to which it assigns an unmodifiable collection or map
+ */
+record MethodCode(List<Reference> reads, List<Reference> writes, List<Reference> calls, List<String> unmodifiable) {
+
+    private static final Pattern UNMODIFIABLE = Pattern.compile(
+            "java/util/((List|Set|Map)\\.(of|ofEntries|copyOf)|Collections\\.(unmodifiable|empty|singleton).*)");
 
     /** A field or a method. Resolving it initializes no class. */
     record Reference(String owner, String name, String descriptor, boolean isStatic) {
@@ -80,7 +88,8 @@ record MethodCode(List<Reference> reads, List<Reference> writes, List<Reference>
                     String descriptor,
                     @Nullable String signature,
                     String @Nullable [] thrown) {
-                MethodCode code = new MethodCode(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+                MethodCode code =
+                        new MethodCode(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
                 methods.put(name + descriptor, code);
                 return code.recorder();
             }
@@ -97,15 +106,23 @@ record MethodCode(List<Reference> reads, List<Reference> writes, List<Reference>
 
     private MethodVisitor recorder() {
         return new MethodVisitor(SpringAsmInfo.ASM_VERSION) {
+            /** The method that the code has called since it last used a field. */
+            private String lastCall = "";
+
             @Override
             public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
                 boolean isWrite = opcode == Opcodes.PUTFIELD || opcode == Opcodes.PUTSTATIC;
                 boolean isStatic = opcode == Opcodes.GETSTATIC || opcode == Opcodes.PUTSTATIC;
                 (isWrite ? writes : reads).add(new Reference(owner, name, descriptor, isStatic));
+                if (isWrite && UNMODIFIABLE.matcher(lastCall).matches()) {
+                    unmodifiable.add(name);
+                }
+                lastCall = "";
             }
 
             @Override
             public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
+                lastCall = owner + "." + name;
                 calls.add(new Reference(owner, name, descriptor, opcode == Opcodes.INVOKESTATIC));
             }
 

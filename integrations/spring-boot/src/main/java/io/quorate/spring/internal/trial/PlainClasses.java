@@ -113,7 +113,7 @@ record PlainClasses(CodeOrigin origin) {
                 .flatMap(field -> {
                     Class<?> nested =
                             ResolvableType.forField(field, type.type()).toClass();
-                    if (!isProperty(field, type) && !isConstant(field)) {
+                    if (!isProperty(field, type) && !isConstant(field) && !type.isUnmodifiable(field)) {
                         return Stream.of(field);
                     }
                     if (writersOf(field, type).anyMatch(method -> !PropertiesClass.sets(method, field.getName()))) {

@@ -64,6 +64,11 @@ final class PropertiesClass {
                         || uniform(method.getName()).equals(uniform(property).replaceFirst("^is", "set")));
     }
 
+    /** Returns whether a field is final, and holds an unmodifiable collection or map. */
+    boolean isUnmodifiable(Field field) {
+        return finder.isUnmodifiable(field);
+    }
+
     boolean hasSetter(Field field) {
         return methods().anyMatch(method -> sets(method, field.getName()));
     }

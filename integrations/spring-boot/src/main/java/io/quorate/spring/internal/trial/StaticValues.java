@@ -46,7 +46,8 @@ final class StaticValues {
         }
         try {
             Object value = ReflectionUtils.getField(field, owner);
-            if (method.changed().contains(field)) {
+            // A closed object must not return. The next call of the setter replaces its successor instead.
+            if (method.stored().contains(field) && !(method.closes() && mayBeResource(value))) {
                 if (!Modifier.isFinal(field.getModifiers())) {
                     undo.push(() -> ReflectionUtils.setField(field, owner, value));
                 }
@@ -58,6 +59,17 @@ final class StaticValues {
         } catch (RuntimeException | LinkageError e) {
             // The class fails to initialize, or another thread is changing the collection.
         }
+    }
+
+    private static boolean mayBeResource(@Nullable Object value) {
+        if (value instanceof Map<?, ?> map) {
+            return mayBeResource(map.values());
+        } else if (value instanceof Collection<?> elements) {
+            return elements.stream().anyMatch(StaticValues::mayBeResource);
+        } else if (value instanceof AtomicReference<?> atomic) {
+            return mayBeResource(atomic.get());
+        }
+        return value != null && !(value instanceof AtomicBoolean) && !LibraryObjects.isSimple(value.getClass());
     }
 
     @SuppressWarnings("unchecked") // Each container gets back only what it has held.

@@ -7,7 +7,11 @@ import io.quorate.config.ConfigRefusedException;
 import io.quorate.support.Gate;
 import java.net.URLConnection;
 import java.util.Map;
+import java.util.Scanner;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -163,5 +167,121 @@ final class CheckEffectsTest extends ImportFixture {
         prices.check(set("unused", "1"));
 
         assertThat(URLConnection.getDefaultUseCaches(PROTOCOL)).isFalse();
+    }
+
+    static final class Workers {
+        static volatile ThreadPoolExecutor pool = create(3);
+
+        static ThreadPoolExecutor create(int threads) {
+            return (ThreadPoolExecutor) Executors.newFixedThreadPool(threads);
+        }
+
+        static void configure(int threads) {
+            pool.shutdown();
+            pool = create(threads);
+        }
+
+        static String inUse() {
+            return pool.isShutdown() ? "closed" : pool.getCorePoolSize() + " threads";
+        }
+
+        private Workers() {}
+    }
+
+    @ConfigurationProperties("shop.workers")
+    static class Replacing {
+        int threads = 3;
+
+        void setThreads(int threads) {
+            this.threads = threads;
+            Workers.configure(threads);
+        }
+    }
+
+    @Test
+    void checkDoesNotBringBackWhatASetterHasClosed() throws InterruptedException {
+        Workers.configure(3);
+        start(Replacing.class, IMPORT);
+
+        prices.check(set("workers.threads", "77"));
+        assertThat(Workers.inUse()).isEqualTo("3 threads");
+
+        apply(set("workers.threads", "4"));
+        apply(set("unused", "1"));
+        assertThat(Workers.inUse()).isEqualTo("4 threads");
+
+        assertThat(prices.check(set("workers.threads", "0")).isAccepted()).isFalse();
+        assertThat(Workers.inUse()).isEqualTo("4 threads");
+    }
+
+    static final class Words {
+        static volatile StringBuilder first = new StringBuilder("old");
+
+        static void load(String text) {
+            try (Scanner scanner = new Scanner(text)) {
+                first = new StringBuilder(scanner.next());
+            }
+        }
+
+        private Words() {}
+    }
+
+    @ConfigurationProperties("shop.words")
+    static class Loading {
+        void setText(String text) {
+            Words.load(text);
+        }
+    }
+
+    @Test
+    void setterThatClosesOnlyItsOwnResourceIsTakenBack() throws InterruptedException {
+        start(Loading.class, IMPORT);
+
+        prices.check(set("words.text", "new"));
+
+        assertThat(Words.first).hasToString("old");
+    }
+
+    static final class Counters {
+        static final AtomicInteger IDS = new AtomicInteger();
+        static final Map<String, Integer> EVENTS = new ConcurrentHashMap<>();
+
+        static int nextId() {
+            return IDS.incrementAndGet();
+        }
+
+        static void count(String event) {
+            EVENTS.merge(event, 1, Integer::sum);
+        }
+
+        private Counters() {}
+    }
+
+    @ConfigurationProperties("shop.counting")
+    static class Counting {
+        /** Stands for the other threads of the application. The check does not follow an interface. */
+        static final Runnable MEANWHILE = new Runnable() {
+            @Override
+            public void run() {
+                Counters.count("order " + Counters.nextId());
+            }
+        };
+
+        void setTimeout(int timeout) {
+            Counters.nextId();
+            Counters.count("changes");
+            MEANWHILE.run();
+        }
+    }
+
+    @Test
+    void checkDoesNotTakeBackWhatOthersHaveCounted() throws InterruptedException {
+        start(Counting.class, IMPORT);
+        int before = Counters.nextId();
+
+        prices.check(set("counting.timeout", "77"));
+
+        assertThat(Counters.nextId()).isGreaterThan(before + 2);
+        assertThat(Counters.EVENTS).containsEntry("order " + (before + 2), 1);
     }
 }

@@ -327,6 +327,35 @@ final class CleanStatusTest extends ImportFixture {
         assertThat(shop.getBean(Pool.class).size).isEqualTo(30);
     }
 
+    static final class Hosts {
+        static final Set<String> LOCAL = Set.of("localhost");
+
+        static List<String> withLocal(List<String> hosts) {
+            List<String> all = new ArrayList<>(hosts);
+            all.addAll(LOCAL);
+            return all;
+        }
+
+        private Hosts() {}
+    }
+
+    @ConfigurationProperties("shop.copying")
+    static class Copying {
+        final List<String> schemes = List.of("https");
+        List<String> hosts = List.of();
+
+        void setHosts(List<String> hosts) {
+            this.hosts = Hosts.withLocal(hosts);
+        }
+    }
+
+    @Test
+    void unmodifiableCollectionsAreNoState() throws InterruptedException {
+        start(Copying.class, IMPORT);
+
+        assertThat(apply(set("copying.hosts", "a,b")).restartKeys()).isEmpty();
+    }
+
     @RefreshScope
     @ConfigurationProperties("shop.injected")
     static class ScopedWithConstructor extends Timeout {
