@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,6 +93,13 @@ final class ThreadHolds {
         long ofTicket =
                 own.stream().filter(each -> each.token() == newest.token()).count();
         return newest.conflictsWith(mode) == ofTicket ? newest : null;
+    }
+
+    /** Returns the leases with which the transactions of this thread keep any of the queues. */
+    List<ReentrantLease> keptOf(TicketSpec spec) {
+        return spec.queues().stream()
+                .flatMap(queue -> Stream.ofNullable(innermost(kept, queue)))
+                .toList();
     }
 
     /** Returns a further lease of a ticket for a transaction of this thread. */

@@ -125,9 +125,23 @@ final class KeptLocks implements CallerTransactions.Transaction, TransactionSync
         beforeCommit.accept(this);
     }
 
-    @Override
-    public void afterCompletion(int status) {
-        isCurrent = false;
-        afterCompletion.accept(this);
+    /**
+     * Adds these locks to the current transaction. The release comes before each {@code @TransactionalEventListener},
+     * which may hand work to another thread that needs the lock. The check before the commit still comes late.
+     */
+    void register() {
+        TransactionSynchronizationManager.registerSynchronization(this);
+        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+            @Override
+            public int getOrder() {
+                return HIGHEST_PRECEDENCE;
+            }
+
+            @Override
+            public void afterCompletion(int status) {
+                isCurrent = false;
+                afterCompletion.accept(KeptLocks.this);
+            }
+        });
     }
 }

@@ -61,7 +61,7 @@ final class LocksInTransactions {
                 outer,
                 kept -> check.accept(kept.all().stream().map(KeptLock::lease).toList()),
                 kept -> end(thread, kept));
-        TransactionSynchronizationManager.registerSynchronization(added);
+        added.register();
         ofThreads.compute(thread, (same, present) -> {
             Deque<KeptLocks> all = present == null ? new ConcurrentLinkedDeque<>() : present;
             all.push(added);

@@ -332,6 +332,24 @@ final class LocksInTransactionsTest {
         assertThat(balance()).isOne();
     }
 
+    /** Spring runs a {@code @TransactionalEventListener} in this way. It may hand its work to another thread. */
+    @Test
+    void listenerOfAnEarlierEventFindsTheLockFree() {
+        List<Boolean> hasRun = new ArrayList<>();
+        inTransaction(() -> {
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void afterCompletion(int status) {
+                    Future<Boolean> other = threads.submit(() -> lock.tryRun(lease -> {}));
+                    hasRun.add(Assertions.assertDoesNotThrow(() -> other.get()));
+                }
+            });
+            lock.run(lease -> increment());
+        });
+
+        assertThat(hasRun).containsExactly(true);
+    }
+
     @Test
     void lockFromOutsideLastsIfItIsReleasedInside() throws Exception {
         LockLease lease = lock.acquire();
@@ -555,6 +573,36 @@ final class LocksInTransactionsTest {
 
             holder.get();
             assertThat(balance()).isOne();
+        }
+    }
+
+    @Test
+    @Full
+    void asynchronousWaitHasALimitOnlyWhileItsOwnTransactionKeepsTheLock() throws Exception {
+        try (var context = start(AnnotatedTransactionsTest.Jdbc.class, "quorate.session-timeout=4s")) {
+            DistributedLock own = context.getBean(Quorate.class).lock("x");
+            TransactionTemplate transaction = context.getBean(TransactionTemplate.class);
+            CompletableFuture<String> gate = new CompletableFuture<>();
+            List<CompletableFuture<String>> later = new ArrayList<>();
+            in(transaction, () -> {
+                own.run(lease -> {});
+                later.add(own.callAsync(lease -> gate));
+                later.add(own.callAsync(lease -> gate));
+            });
+
+            DistributedLock other = context.getBean(Quorate.class).lock("y");
+            in(transaction, () -> {
+                other.run(lease -> {});
+                assertThat(other.callAsync(lease -> gate))
+                        .failsWithin(Duration.ofSeconds(30))
+                        .withThrowableThat()
+                        .havingCause()
+                        .isInstanceOf(LockBusyException.class)
+                        .withMessageContainingAll("9 s", "NOT_SUPPORTED");
+            });
+
+            gate.complete("done");
+            assertThat(later).map(CompletableFuture::join).containsExactly("done", "done");
         }
     }
 

@@ -176,6 +176,21 @@ final class LostLockedMethodTest {
         }));
     }
 
+    /** A batch program may end with {@code System.exit(SpringApplication.exit(context))} inside the method. */
+    @Test
+    void methodThatClosesTheClientWaitsUntilItIsClosed() {
+        CompletableFuture<Boolean> wasClosed = new CompletableFuture<>();
+
+        assertThatThrownBy(() -> orders.plain(() -> {
+                    quorate.close();
+                    return wasClosed.complete(quorate.closeAsync().isDone());
+                }))
+                .isInstanceOf(OwnershipLostException.class);
+
+        assertThat(Thread.interrupted()).isFalse();
+        assertThat(wasClosed).isCompletedWithValue(true);
+    }
+
     @Test
     void closingClientInterruptsTheMethodAndCommitsNothing() {
         CompletableFuture<Void> closed = new CompletableFuture<>();
