@@ -20,7 +20,6 @@ import io.quorate.lease.QueueView;
 import io.quorate.lease.WaitQueue;
 import io.quorate.lock.LockWatchers;
 import io.quorate.recipe.CachingWatcher;
-import io.quorate.recipe.IdClock;
 import io.quorate.recipe.Projection;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeHost;
@@ -282,7 +281,8 @@ public final class Admin implements RecipeHost {
      * Deletes the data of a name that you no longer use: the override of a semaphore, the history and the pause of a
      * job, the plan of shards, a counter, a value, or the entries of a service or an id generator. A client that uses
      * the name afterwards, or begins to at the same moment, starts with its defaults. Tokens and ids still never
-     * repeat.
+     * repeat. An id generator leaves one small entry if a new one would otherwise begin below its ids, for example
+     * after an election of a ZooKeeper leader.
      *
      * <p>A name is in use while it has a holder, a waiter or an instance with a session. Counters, values and
      * generators have none, so only a write during this call shows their use. The call waits 500 ms for an instance of
@@ -290,7 +290,7 @@ public final class Admin implements RecipeHost {
      *
      * @return false if the name had no data
      * @throws IllegalStateException if the name is in use, or is an id generator that needs its
-     *     {@linkplain IdGenerator#of floor}, because a new generator would begin below its ids
+     *     {@linkplain IdGenerator#of floor}
      * @throws IllegalArgumentException for a configuration, a task queue, a latch or a breaker, which have their own
      *     calls
      */
@@ -327,7 +327,7 @@ public final class Admin implements RecipeHost {
         return requests.delete(
                 inWords(kind) + " '" + name + "'",
                 roots.stream().map(root -> RecipeKeys.moved(key, first, root)).toList(),
-                (session, entries) -> kind == Kind.ID_GENERATOR && !IdClock.canReplaceOffset(session, entries),
+                kind == Kind.ID_GENERATOR,
                 rejoinTime);
     }
 

@@ -1,12 +1,9 @@
 package io.quorate.recipe;
 
-import io.quorate.Bytes;
-import io.quorate.Entry;
 import io.quorate.ForAuthors;
 import io.quorate.spi.BackupSupport;
 import io.quorate.spi.Session;
 import java.time.Instant;
-import java.util.List;
 
 /**
  * Counts blocks of ids by the client's wall clock. A new id generator begins at this count, which lies above the ids of
@@ -37,21 +34,17 @@ public final class IdClock {
                 .isPresent()) {
             return 0;
         }
+        return count(session);
+    }
+
+    /** Returns the count at this moment, on any backend. */
+    public static long count(Session session) {
         long millis = session.ticker().wallMillis() - ORIGIN_MILLIS;
         return Math.min(Math.max(0, millis), MAX_MILLIS) * BLOCKS_PER_MILLISECOND;
     }
 
-    /**
-     * Returns whether a new generator would begin above the last block of the generator with these entries. The value
-     * of each entry is empty, or the offset that the generator adds to revisions.
-     */
-    public static boolean canReplaceOffset(Session session, List<Entry> entries) {
-        long lastRevision = entries.stream().mapToLong(Entry::modRevision).max().orElse(0);
-        long largestOffset = Math.max(0, blocks(session) - lastRevision);
-        return entries.stream()
-                .flatMap(entry -> entry.optionalValue().stream())
-                .map(Bytes::utf8)
-                .allMatch(offset ->
-                        offset.isEmpty() || (offset.matches("[0-9]{1,18}") && Long.parseLong(offset) <= largestOffset));
+    /** Returns the offset that a new generator without a floor adds to revisions, if it begins at this revision. */
+    public static long offsetAt(Session session, long revision) {
+        return Math.max(0, blocks(session) - revision);
     }
 }

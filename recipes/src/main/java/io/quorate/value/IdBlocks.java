@@ -165,7 +165,7 @@ final class IdBlocks {
             return agree(session, found, foundCopy, floorBlocks);
         }
         return session.snapshot(copy).thenCompose(present -> {
-            long lift = Math.max(0, IdClock.blocks(session) - present.revision());
+            long lift = IdClock.offsetAt(session, present.revision());
             return agree(session, found, foundCopy, floorBlocks + lift);
         });
     }

@@ -3,7 +3,6 @@ package io.quorate.internal.client;
 import io.quorate.AuditRecord;
 import io.quorate.Commit;
 import io.quorate.CommitFailedException;
-import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.QuorateException;
@@ -28,7 +27,6 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
-import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -121,8 +119,8 @@ public final class AdminRequests {
 
     /** Deletes the entries of an unused name, see {@link NameDeletion}. */
     public CompletableFuture<Boolean> delete(
-            String what, List<Key> roots, BiPredicate<Session, List<Entry>> hasFloor, @Nullable Duration rejoinTime) {
-        return change("deleting " + what, new NameDeletion(context, what, roots, hasFloor, rejoinTime)::run);
+            String what, List<Key> roots, boolean isIdGenerator, @Nullable Duration rejoinTime) {
+        return change("deleting " + what, new NameDeletion(context, what, roots, isIdGenerator, rejoinTime)::run);
     }
 
     /** Ends the session of any client. */

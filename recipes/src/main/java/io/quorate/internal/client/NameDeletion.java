@@ -10,20 +10,22 @@ import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.recipe.CallSession;
 import io.quorate.recipe.Failures;
+import io.quorate.recipe.IdClock;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeKeys;
 import io.quorate.spi.Session;
+import io.quorate.spi.Snapshot;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Deletes the stored entries of one named recipe, such as a job or a counter, at an operator's request. It refuses if a
  * client uses the name, or if the data has a <i>floor</i>: the stored minimum that keeps generated ids from repeating.
+ * An id generator without a floor keeps the copy of its offset if a new generator would get a lower one.
  *
  * <p>A client that uses the name has a session-owned entry in one of its queues. One commit deletes all data together
  * with the empty queues. It therefore fails if a client has changed the data or entered one of these queues since the
@@ -43,7 +45,7 @@ final class NameDeletion {
     private final RecipeContext context;
     private final String what;
     private final List<Key> roots;
-    private final BiPredicate<Session, List<Entry>> hasFloor;
+    private final boolean isIdGenerator;
     private final @Nullable Duration rejoinTime;
 
     /**
@@ -51,20 +53,16 @@ final class NameDeletion {
      *
      * @param what the kind and the name, for messages
      * @param roots the keys above all entries of the name
-     * @param hasFloor recognizes entries without which ids could repeat
+     * @param isIdGenerator whether the values are the offset of an id generator, with its copy at the last root
      * @param rejoinTime how long a running instance may be outside the queue at the first root; {@code null} if no data
      *     depends on such a queue
      */
     NameDeletion(
-            RecipeContext context,
-            String what,
-            List<Key> roots,
-            BiPredicate<Session, List<Entry>> hasFloor,
-            @Nullable Duration rejoinTime) {
+            RecipeContext context, String what, List<Key> roots, boolean isIdGenerator, @Nullable Duration rejoinTime) {
         this.context = context;
         this.what = what;
         this.roots = roots;
-        this.hasFloor = hasFloor;
+        this.isIdGenerator = isIdGenerator;
         this.rejoinTime = rejoinTime;
     }
 
@@ -91,28 +89,56 @@ final class NameDeletion {
 
     /** Reads all entries and decides. If {@code needsQueue}, it first creates the queue if that is missing. */
     private CompletableFuture<Result> attempt(Session session, boolean needsQueue) {
-
-        CompletableFuture<Stream<Entry>> all = completedFuture(Stream.empty());
+        CompletableFuture<Stream<Snapshot>> all = completedFuture(Stream.empty());
         for (Key root : roots) {
-            all = all.thenCombine(
-                    session.snapshot(root), (earlier, next) -> Stream.concat(earlier, next.entries().stream()));
+            all = all.thenCombine(session.snapshot(root), (earlier, next) -> Stream.concat(earlier, Stream.of(next)));
         }
-        Comparator<Entry> deepestFirst =
-                Comparator.comparingInt(entry -> -entry.key().segments().size());
-        return all.thenCompose(
-                        entries -> decide(session, entries.sorted(deepestFirst).toList(), needsQueue))
+        return all.thenCompose(snapshots -> decide(session, snapshots.toList(), needsQueue))
                 .exceptionallyCompose(failure -> afterConflict(session, Failures.cause(failure)));
     }
 
-    private CompletableFuture<Result> decide(Session session, List<Entry> entries, boolean needsQueue) {
+    private CompletableFuture<Result> decide(Session session, List<Snapshot> snapshots, boolean needsQueue) {
+        List<Entry> entries = entriesOf(snapshots);
+        if (entries.stream().anyMatch(Entry::isSessionOwned)) {
+            return completedFuture(Result.IN_USE);
+        }
+        long offset = isIdGenerator ? largestOffset(entries) : 0;
+        long revision = snapshots.stream().mapToLong(Snapshot::revision).max().orElseThrow();
+        if (offset == 0 || offset <= IdClock.offsetAt(session, revision)) {
+            return delete(session, entries, needsQueue);
+        }
+        // Only a floor lifts an offset above the clock's count.
+        int last = snapshots.size() - 1;
+        if (offset > IdClock.count(session) || largestOffset(snapshots.get(last).entries()) < offset) {
+            return completedFuture(Result.HAS_FLOOR);
+        }
+        return delete(session, entriesOf(snapshots.subList(0, last)), needsQueue);
+    }
+
+    /** Returns the entries, the deepest first. */
+    private static List<Entry> entriesOf(List<Snapshot> snapshots) {
+        return snapshots.stream()
+                .flatMap(snapshot -> snapshot.entries().stream())
+                .sorted(Comparator.comparingInt(entry -> -entry.key().segments().size()))
+                .toList();
+    }
+
+    /** A value that is no number counts as the largest offset. */
+    private static long largestOffset(List<Entry> entries) {
+        return entries.stream()
+                .flatMap(entry -> entry.optionalValue().stream())
+                .map(Bytes::utf8)
+                .filter(value -> !value.isEmpty())
+                .mapToLong(value -> value.matches("[0-9]{1,18}") ? Long.parseLong(value) : Long.MAX_VALUE)
+                .max()
+                .orElse(0);
+    }
+
+    private CompletableFuture<Result> delete(Session session, List<Entry> entries, boolean needsQueue) {
         List<Bytes> data = entries.stream()
                 .flatMap(entry -> entry.optionalValue().stream())
                 .toList();
-        if (entries.stream().anyMatch(Entry::isSessionOwned)) {
-            return completedFuture(Result.IN_USE);
-        } else if (hasFloor.test(session, entries)) {
-            return completedFuture(Result.HAS_FLOOR);
-        } else if (entries.isEmpty()) {
+        if (entries.isEmpty()) {
             return removeParents(session, Result.NO_DATA);
         }
         Key queue = roots.get(0);

@@ -8,8 +8,11 @@ import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.Quorate;
+import io.quorate.recipe.IdClock;
 import io.quorate.value.IdGenerator;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -74,6 +77,40 @@ final class IdsAfterLossTest {
             assertThat(next.idGenerator(NAME).next()).isGreaterThan(first + 2 * IdGenerator.BLOCK_SIZE);
             assertThatThrownBy(() -> client.admin().delete(Admin.Kind.ID_GENERATOR, "imported"))
                     .hasMessageContaining("floor");
+        }
+    }
+
+    /** The revisions have overtaken the clock, as those of ZooKeeper do at an election. */
+    @Test
+    void generatorAheadOfTheClockLeavesOnlyItsOffset() throws InterruptedException {
+        try (VirtualEnsemble ensemble = VirtualEnsemble.start(1, 1);
+                Quorate client = ensemble.client("a").quorate();
+                Quorate next = ensemble.client("b").quorate()) {
+            Key other = Key.of("/other");
+            client.commit(Commit.builder().create(other, Bytes.EMPTY).build());
+            Commit write = Commit.builder().update(other, Bytes.EMPTY).build();
+            for (int i = 0; i < 20; i++) {
+                ensemble.await(CompletableFuture.allOf(Stream.generate(() -> client.commitAsync(write))
+                        .limit(500)
+                        .toArray(CompletableFuture<?>[]::new)));
+            }
+            Bytes offset = Bytes.utf8(
+                    Long.toString(IdClock.count(ensemble.await(client.context().session()))));
+            Key entry = Key.of("/ids/orders");
+            Key copy = Key.of("/id-floors/orders");
+            long lastBlock = Long.parseLong(offset.utf8())
+                    + client.commit(Commit.builder()
+                                    .create(entry, offset)
+                                    .create(copy, offset)
+                                    .build())
+                            .revision();
+
+            assertThat(client.admin().delete(Admin.Kind.ID_GENERATOR, NAME)).isTrue();
+            assertThat(client.admin().delete(Admin.Kind.ID_GENERATOR, NAME)).isFalse();
+
+            assertThat(client.get(entry)).isEmpty();
+            assertThat(client.get(copy)).isPresent();
+            assertThat(next.idGenerator(NAME).next() / IdGenerator.BLOCK_SIZE).isGreaterThan(lastBlock);
         }
     }
 }
