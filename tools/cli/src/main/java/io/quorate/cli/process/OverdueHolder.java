@@ -5,6 +5,7 @@ import io.quorate.SessionId;
 import io.quorate.cli.output.Notices;
 import io.quorate.lease.Contender;
 import io.quorate.lease.QueueView;
+import io.quorate.spi.kit.Blocking;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -79,6 +80,6 @@ final class OverdueHolder {
 
     private static <T> T answerOf(CompletableFuture<T> request)
             throws InterruptedException, ExecutionException, TimeoutException {
-        return request.get(ANSWER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        return Blocking.get(request, ANSWER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 }

@@ -195,7 +195,8 @@ final class BackendChoiceTest {
 
             assertThatThrownBy(() -> transaction.executeWithoutResult(status -> {
                         fence.protect(lease);
-                        lease.closeAsync().join();
+                        SERVER.query(
+                                "select quorate.delete_key('" + lease.guard().key() + "')");
                     }))
                     .isInstanceOf(OwnershipLostException.class);
         });
