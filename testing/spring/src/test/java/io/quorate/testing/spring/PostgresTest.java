@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.quorate.OwnershipLostException;
 import io.quorate.Quorate;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.config.ConfigUpdate;
@@ -24,6 +25,7 @@ import io.quorate.testing.junit.Faults;
 import io.quorate.testing.junit.Sweep;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
@@ -140,8 +142,13 @@ final class PostgresTest {
             manager.addListener(new TransactionExecutionListener() {
                 @Override
                 public void beforeCommit(TransactionExecution transaction) {
-                    faults.expire(quorate);
-                    other.getBean(Invoices.class).create();
+                    // The loss interrupts this thread, so the other instance needs its own.
+                    Runnable takeOver = () -> {
+                        faults.expire(quorate);
+                        other.getBean(Invoices.class).create();
+                    };
+                    CompletableFuture.runAsync(takeOver, task -> new Thread(task).start())
+                            .join();
                 }
             });
 
@@ -149,7 +156,8 @@ final class PostgresTest {
 
             assertThat(SERVER.query("select string_agg(number::text, ',') from invoices"))
                     .isEqualTo("1");
-            assertThat(failure).matches(PostgresFence::isRefusal);
+            assertThat(failure).isInstanceOf(OwnershipLostException.class);
+            assertThat(failure.getSuppressed()).anyMatch(PostgresFence::isRefusal);
         } finally {
             manager.setTransactionExecutionListeners(new CopyOnWriteArrayList<>(usual));
         }

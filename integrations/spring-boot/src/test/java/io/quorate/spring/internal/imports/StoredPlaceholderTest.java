@@ -95,7 +95,8 @@ final class StoredPlaceholderTest {
         void fileFailsTheStartupDuringAnOutageUnlessTheImportHasTheOption() {
             isDown.set(true);
 
-            assertStartupFails(this, "optional:" + withFile);
+            // The watcher reads the file after 2 seconds.
+            assertStartupFails(this, "optional:" + withFile, "5s");
             assertThat(banner(this, withFile + "&placeholders=true")).isEqualTo(PASSWORD);
         }
 
@@ -128,8 +129,12 @@ final class StoredPlaceholderTest {
     }
 
     private static void assertStartupFails(ImportFixture fixture, String imports) {
-        assertThatThrownBy(() -> fixture.start(
-                        Shop.class, imports, "--db.password=" + PASSWORD, "--quorate.operation-timeout=2s"))
+        assertStartupFails(fixture, imports, "2s");
+    }
+
+    private static void assertStartupFails(ImportFixture fixture, String imports, String timeout) {
+        String[] arguments = {"--db.password=" + PASSWORD, "--quorate.operation-timeout=" + timeout};
+        assertThatThrownBy(() -> fixture.start(Shop.class, imports, arguments))
                 .hasMessageContainingAll("shop.banner", "Add placeholders=true")
                 .hasMessageNotContaining(PASSWORD);
     }
