@@ -125,7 +125,7 @@ final class EntryJobControl implements JobControl {
     }
 
     private UnaryOperator<JobRecord> pausing(String reason, Instant now) {
-        Pause pause = new Pause(reason, context.sessionOptions().ownerName(), now);
+        Pause pause = new Pause(reason, context.auditLog().actor(), now);
         return record -> record.withPause(Optional.of(pause));
     }
 

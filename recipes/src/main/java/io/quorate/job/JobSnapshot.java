@@ -85,7 +85,7 @@ public record JobSnapshot(
      * @param token the fencing token of the run; 0 for due times that an instance skipped between its terms
      * @param startedAt when it started, or was skipped, by the clock of that instance
      * @param took how long it took; zero if that is not known
-     * @param reason why it failed, was lost or was skipped; otherwise empty
+     * @param reason why it failed, was lost or was skipped; otherwise empty. A failure is followed by its root cause
      */
     public record Run(
             Instant dueAt,
@@ -111,7 +111,8 @@ public record JobSnapshot(
      * A pause of the job on all instances.
      *
      * @param reason why; not blank, at most {@value #MAX_REASON} characters without control or invisible ones
-     * @param by the owner name of the client that paused it
+     * @param by the stated name of the {@linkplain io.quorate.Admin#asOperator operator} who paused it, or else the
+     *     owner name of the client
      * @param since when, by the clock of that client
      */
     public record Pause(String reason, String by, Instant since) {

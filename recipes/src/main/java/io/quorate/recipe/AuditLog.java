@@ -90,6 +90,11 @@ public final class AuditLog {
         return new AuditLog(client, name, requireNonNull(why, "reason"), written);
     }
 
+    /** Returns the stated name of the operator, or the owner name of the client if application code acts. */
+    public String actor() {
+        return bounded(operator.isEmpty() ? client : operator);
+    }
+
     /** Describes an intervention, such as an eviction. It is always recorded. */
     public AuditedAction action(String action, String target) {
         return new AuditedAction(this, true, action, target, "", reason);
