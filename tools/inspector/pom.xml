@@ -98,6 +98,16 @@
         </dependency>
         <dependency>
           <groupId>io.quorate</groupId>
+          <artifactId>quorate-backend-postgres</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.quorate</groupId>
+          <artifactId>quorate-testing-postgres</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.quorate</groupId>
           <artifactId>quorate-testing-support</artifactId>
           <scope>test</scope>
         </dependency>

@@ -134,6 +134,11 @@ final class MemberBackend implements Backend {
     }
 
     @Override
+    public boolean canEndSessions() {
+        return client.canEndSessions();
+    }
+
+    @Override
     public CompletableFuture<Void> endSession(SessionId session) {
         return client.endSession(session);
     }

@@ -144,6 +144,12 @@ public final class PostgresBackend implements Backend {
 
     @Override
     @ForAuthors
+    public boolean canEndSessions() {
+        return true;
+    }
+
+    @Override
+    @ForAuthors
     public CompletableFuture<Void> endSession(SessionId session) {
         return operator.endSession(requireNonNull(session, "session"));
     }

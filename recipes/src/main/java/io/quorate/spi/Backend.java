@@ -105,6 +105,15 @@ public interface Backend extends AutoCloseable {
     }
 
     /**
+     * Returns whether this backend supports {@link #endSession}, so that a tool offers it only where it works. The
+     * default returns false. Override both methods together.
+     */
+    @ForAuthors
+    default boolean canEndSessions() {
+        return false;
+    }
+
+    /**
      * Ends the session of any client, as if it had been silent for its timeout. Does nothing if it has ended. Backends
      * need not support this.
      *

@@ -151,6 +151,12 @@ public final class GuardedBackend implements Backend {
 
     @Override
     @ForAuthors
+    public boolean canEndSessions() {
+        return backend.canEndSessions();
+    }
+
+    @Override
+    @ForAuthors
     public CompletableFuture<Void> endSession(SessionId session) {
         return backend.endSession(session);
     }

@@ -76,6 +76,11 @@ final class MixedFixture extends ZooKeeperFixture {
         }
 
         @Override
+        public boolean canEndSessions() {
+            return own.canEndSessions();
+        }
+
+        @Override
         public CompletableFuture<Void> endSession(SessionId session) {
             return own.endSession(session);
         }

@@ -177,7 +177,7 @@ final class Actions {
     private Optional<String> overrideOf(String name) throws InterruptedException {
         try (Watcher<SortedMap<String, BreakerSnapshot>> all = quorate.admin().watchCircuitBreakers()) {
             BreakerSnapshot breaker =
-                    all.await(quorate.context().operationTimeout()).get(name);
+                    all.await(quorate.context().operationTimeout()).get(Sections.breakerName(quorate, name));
             return Optional.ofNullable(breaker)
                     .flatMap(BreakerSnapshot::override)
                     .map(override -> override.mode() + ": " + override.reason());

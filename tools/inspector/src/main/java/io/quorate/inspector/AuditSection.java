@@ -1,12 +1,27 @@
 package io.quorate.inspector;
 
 import io.quorate.AuditRecord;
+import io.quorate.InvalidKeyException;
+import io.quorate.Key;
+import io.quorate.recipe.RecipeKeys;
+import io.quorate.recipe.RecipeRoots;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Lists the records of the audit log, the newest first. The name of a row is its time. */
 final class AuditSection extends Section<AuditRecord> {
+
+    /** The actions whose records have the key of a queue as their target, instead of a name. */
+    private static final List<String> ON_QUEUES = List.of("evict", "ask to release");
+
+    private static final Map<Key, String> KINDS = Map.of(
+            RecipeRoots.LOCKS, "lock",
+            RecipeRoots.READ_WRITE_LOCKS, "read-write lock",
+            RecipeRoots.SEMAPHORES, "semaphore",
+            RecipeRoots.LEADERS, "leadership",
+            RecipeRoots.JOB_QUEUES, "job");
 
     private final CachedQuery<List<AuditRecord>> records;
 
@@ -34,7 +49,9 @@ final class AuditSection extends Section<AuditRecord> {
 
     @Override
     boolean matches(String name, AuditRecord record, String search) {
-        return super.matches(name + " " + String.join(" ", texts(record).values()), record, search);
+        String all = name + " " + record.target() + " "
+                + String.join(" ", texts(record).values());
+        return super.matches(all, record, search);
     }
 
     @Override
@@ -44,12 +61,34 @@ final class AuditSection extends Section<AuditRecord> {
     }
 
     private static Map<String, String> texts(AuditRecord record) {
+        Target target = queueOf(record).orElse(new Target("", record.target()));
         return Map.of(
                 "statedOperator", record.statedOperator(),
                 "statedClient", record.statedClient(),
                 "action", record.action(),
-                "target", record.target(),
+                "kind", target.kind(),
+                "target", target.name(),
                 "replaced", record.replaced(),
                 "reason", record.reason());
     }
+
+    /** Returns the name that the user gave to the queue of a record; empty if its target is anything else. */
+    private static Optional<Target> queueOf(AuditRecord record) {
+        if (!ON_QUEUES.contains(record.action())) {
+            return Optional.empty();
+        }
+        try {
+            Key queue = Key.of(record.target());
+            return KINDS.entrySet().stream()
+                    .filter(kind -> queue.startsWith(kind.getKey()))
+                    .findAny()
+                    .flatMap(kind ->
+                            RecipeKeys.nameOf(kind.getKey(), queue).map(name -> new Target(kind.getValue(), name)));
+        } catch (InvalidKeyException e) {
+            // Each client can write any text into a record.
+            return Optional.empty();
+        }
+    }
+
+    private record Target(String kind, String name) {}
 }

@@ -104,7 +104,7 @@ final class PageQueries {
                         .map(each -> row(section, each.getKey(), each.getValue()))
                         .toList());
         String item = parameters.get("item");
-        T chosen = item == null ? null : all.get(item);
+        T chosen = item == null ? null : all.get(section.listedName(item));
         if (item != null && chosen != null) {
             Map<String, Object> details = row(section, item, chosen);
             section.details(item, chosen, details);

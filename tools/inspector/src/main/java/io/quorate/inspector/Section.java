@@ -35,6 +35,11 @@ abstract class Section<T> {
     /** Returns the latest states by name, in the order in which the page shows them. Never waits. */
     abstract Map<String, T> all();
 
+    /** Returns the name under which {@link #all} lists the one that an operator has typed. */
+    String listedName(String typed) {
+        return typed;
+    }
+
     /** Adds what the table shows of one. */
     abstract void row(T state, Map<String, Object> row);
 

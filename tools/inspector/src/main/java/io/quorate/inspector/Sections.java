@@ -11,6 +11,8 @@ import io.quorate.job.JobSnapshot.Outcome;
 import io.quorate.lease.Contender;
 import io.quorate.lease.QueueView;
 import io.quorate.queue.TaskQueueSnapshot;
+import io.quorate.recipe.RecipeKeys;
+import io.quorate.recipe.RecipeRoots;
 import io.quorate.shard.ShardMap;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.BackendView.Role;
@@ -48,12 +50,20 @@ final class Sections {
         sections.put(Kind.SHARDS.name(), new Shards(stateCache));
         sections.put(Kind.GROUP.name(), new Groups(stateCache));
         sections.put(Kind.SERVICE.name(), new Services(stateCache));
-        sections.put(Kind.CIRCUIT_BREAKER.name(), new Breakers(stateCache));
+        sections.put(Kind.CIRCUIT_BREAKER.name(), new Breakers(quorate, stateCache));
         sections.put(Kind.CONFIG.name(), new Configs(stateCache));
         sections.put("MEMBERS", new Members(stateCache));
-        sections.put("SESSIONS", new Sessions(stateCache));
+        sections.put(
+                "SESSIONS", new Sessions(stateCache, quorate.admin().backend().canEndSessions()));
         sections.put("AUDIT", new AuditSection(stateCache.audit));
         return sections;
+    }
+
+    /** Returns the name under which a breaker is listed. It has no leading slash, and is abbreviated if it is long. */
+    static String breakerName(Quorate quorate, String name) {
+        Key root = RecipeRoots.BREAKER_REPORTS;
+        return RecipeKeys.nameOf(root, RecipeKeys.ofAnyName(quorate.context(), root, name))
+                .orElse(name);
     }
 
     /** A section that shows the states of one source as they are. */
@@ -399,8 +409,16 @@ final class Sections {
 
     private static final class Breakers extends Watched<BreakerSnapshot> {
 
-        Breakers(StateCache stateCache) {
+        private final Quorate quorate;
+
+        Breakers(Quorate quorate, StateCache stateCache) {
             super(stateCache.breakers);
+            this.quorate = quorate;
+        }
+
+        @Override
+        String listedName(String typed) {
+            return breakerName(quorate, typed);
         }
 
         @Override
@@ -420,7 +438,10 @@ final class Sections {
                             Map.of(
                                     "mode", override.mode().name(),
                                     "reason", override.reason(),
-                                    "forMillis", override.timeToLive().toMillis())));
+                                    "until",
+                                            breaker.overrideEndsAt()
+                                                    .orElseThrow()
+                                                    .toEpochMilli())));
         }
 
         @Override
@@ -510,8 +531,10 @@ final class Sections {
 
     private static final class Sessions extends Section<OpenSession> {
         private final StateCache stateCache;
+        private final boolean canEnd;
 
-        Sessions(StateCache stateCache) {
+        Sessions(StateCache stateCache, boolean canEnd) {
+            this.canEnd = canEnd;
             this.stateCache = stateCache;
         }
 
@@ -544,6 +567,7 @@ final class Sections {
 
         @Override
         void details(String name, OpenSession session, Map<String, Object> item) {
+            item.put("canEnd", canEnd);
             item.put(
                     "keys",
                     session.entries().stream().limit(MOST).map(Key::toString).toList());

@@ -51,11 +51,14 @@ function GroupRow({ row, spark }) {
 
 const MODES = { FORCED_OPEN: 'All calls are rejected', DISABLED: 'All calls pass', METRICS_ONLY: 'All calls pass and are counted' };
 
+const applies = (override) => `${MODES[override.mode]} until ${time(override.until)}`;
+
 function BreakerRow({ row, spark }) {
   const [tone, text] = row.open === 0 ? ['good', 'calls pass'] : ['bad', `open on ${plural(row.open, 'instance', 'instances')}`];
   return html`
     <td class="name">${row.name}</td>
-    <td>${row.override ? html`<${Badge} tone="bad">overridden<//> <span class="soft">${row.override.reason}</span>` : html`<${Badge} tone=${tone}>${text}<//>`}</td>
+    <td>${row.override ? html`<${Badge} tone="bad">overridden<//> <span class="soft">${row.override.reason}</span>
+      <span class="soft small">${applies(row.override)}</span>` : html`<${Badge} tone=${tone}>${text}<//>`}</td>
     <td class="last">${spark}</td>`;
 }
 
@@ -121,17 +124,27 @@ function AuditRow({ row }) {
     <td class="number"><span title=${time(row.at)}>${since(row.at)} ago</span></td>
     <td>${row.statedOperator || soft(row.statedClient)}</td>
     <td class="name">${row.action}</td>
-    <td>${row.target}</td>
+    <td>${row.target}${row.kind && html`<span class="soft small">${row.kind}</span>`}</td>
     <td class="last optional">${row.reason || soft('–')}</td>`;
 }
 
 // ---- details: act opens the dialog of an action, and is missing if actions are switched off
 
-function Contender({ each, place, section, name, act }) {
+/** Returns what an eviction does to a client. A waiter may become the holder while the dialog is open. */
+function eviction(owner, holds, section, name) {
+  const late = 'may keep working for a moment: only guards and fencing tokens stop its last writes.';
+  if (!holds) return `${owner} loses its place in the queue of “${name}”. No other client is affected. If its turn has come in the meantime, it is still evicted, and ${late}`;
+  if (section === 'JOB') return `The next instance takes over “${name}”. A run on ${owner} is asked to stop, but ${late}`;
+  if (section === 'SEMAPHORE') return `The permits of ${owner} for “${name}” are free at once. ${owner} ${late}`;
+  if (section === 'READ_WRITE_LOCK') return `The next client gets “${name}” as soon as no other holder excludes it. ${owner} ${late}`;
+  return `The next client gets “${name}” at once. ${owner} ${late}`;
+}
+
+function Contender({ each, place, holds, section, name, act }) {
   const evict = () =>
     act({
       action: 'evict', kind: section, name, token: each.token, title: 'Evict ' + each.owner,
-      text: `The next client gets “${name}” at once. ${each.owner} may keep working for a moment: only guards and fencing tokens stop its last writes.`,
+      text: eviction(each.owner, holds, section, name),
     });
   return html`<li>
     <span class="place">${place}</span>
@@ -145,8 +158,8 @@ function Contender({ each, place, section, name, act }) {
   </li>`;
 }
 
-function Contenders({ all, first, ...rest }) {
-  return html`<ol class="queue">${all.map((each, i) => html`<${Contender} key=${each.token} each=${each} place=${first || i + 1} ...${rest} />`)}</ol>`;
+function Contenders({ all, holders, first, ...rest }) {
+  return html`<ol class="queue">${all.map((each, i) => html`<${Contender} key=${each.token} each=${each} place=${first || i + 1} holds=${i < holders} ...${rest} />`)}</ol>`;
 }
 
 function QueueDetails({ section, item, act }) {
@@ -157,10 +170,10 @@ function QueueDetails({ section, item, act }) {
     ${item.override !== undefined && html`<p>An override allows ${plural(item.override, 'permit', 'permits')}, whatever the code says.</p>
       ${act && html`<p class="buttons"><button onClick=${clear}>End the override</button></p>`}`}
     <h3>${item.holders.length > 1 ? 'Holders' : 'Holder'}</h3>
-    <${Contenders} all=${item.holders} first="●" section=${section} name=${name} act=${act} />
+    <${Contenders} all=${item.holders} holders=${item.holders.length} first="●" section=${section} name=${name} act=${act} />
     ${act && section !== 'LEADERSHIP' && item.holders.length > 0 && html`<button onClick=${ask}>Ask to let go</button>`}
     <h3>Waiting: ${number(item.waiting)}</h3>
-    <${Contenders} all=${item.waiters} section=${section} name=${name} act=${act} />`;
+    <${Contenders} all=${item.waiters} holders=${0} section=${section} name=${name} act=${act} />`;
 }
 
 function JobDetails({ section, item, act }) {
@@ -179,7 +192,7 @@ function JobDetails({ section, item, act }) {
     <h3>Instances</h3>
     ${item.instances > 0 && html`<p class="soft">The first one starts the next run.</p>`}
     ${item.instances === 0 && html`<p class="soft">None. Start an instance of the application.</p>`}
-    <${Contenders} all=${[...item.holders, ...item.waiters]} section=${section} name=${name} act=${act} />
+    <${Contenders} all=${[...item.holders, ...item.waiters]} holders=${item.holders.length} section=${section} name=${name} act=${act} />
     <h3>Latest runs</h3>
     <ul class="plain">${item.runs.map((run) => html`<li key=${run.due + run.outcome}>
       <${Badge} tone=${outcomeTone(run.outcome)}>${run.outcome.toLowerCase()}<//> ${time(run.due)}
@@ -210,7 +223,8 @@ function BreakerDetails({ item, act }) {
   const button = (action, title, text) => html`<button onClick=${() => act({ action, name, title, text })}>${title}</button> `;
   const about = item.open > 0 && 'An open instance tests the service from time to time, and closes if its calls succeed.';
   return html`
-    ${override ? html`<p>${MODES[override.mode]}, for at most ${duration(override.forMillis)} since the override began.</p>` : about && html`<p>${about}</p>`}
+    <p>${override ? applies(override) : 'No override applies'}.</p>
+    ${!override && about && html`<p>${about}</p>`}
     ${act && html`<p class="buttons">
       ${button('open', 'Reject all calls', 'All instances reject calls for an hour, or until the override ends.')}
       ${button('disable', 'Let all calls pass', 'All instances let calls pass for an hour, or until the override ends.')}
@@ -259,14 +273,16 @@ function SessionDetails({ item, act }) {
   const end = () => act({ action: 'end', name, title: 'End this session', text: 'The client loses everything that it owns, and continues with a new session.' });
   return html`
     <p class="soft">${item.owner}</p>
-    ${act && html`<p class="buttons"><button class="danger" onClick=${end}>End this session</button></p>`}
+    ${act && (item.canEnd
+      ? html`<p class="buttons"><button class="danger" onClick=${end}>End this session</button></p>`
+      : html`<p class="soft">On this backend, only the client itself can end its session. Stop that process, or evict it from its locks and elections.</p>`)}
     <h3>Owns</h3>
     <ul class="plain">${item.keys.map((key) => html`<li key=${key}><code>${key}</code></li>`)}</ul>`;
 }
 
 function AuditDetails({ item }) {
   const facts = {
-    Action: item.action, Target: item.target, Replaced: item.replaced, Reason: item.reason,
+    Action: item.action, Target: item.kind ? `${item.target} (${item.kind})` : item.target, Replaced: item.replaced, Reason: item.reason,
     'Operator, as stated': item.statedOperator, 'Client, as stated': item.statedClient, 'Time of the backend': time(item.at),
   };
   return Object.entries(facts).map(([label, text]) => html`<h3>${label}</h3><p>${text || soft('–')}</p>`);

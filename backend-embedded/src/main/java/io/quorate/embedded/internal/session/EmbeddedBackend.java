@@ -221,6 +221,11 @@ public final class EmbeddedBackend implements Backend {
     }
 
     @Override
+    public boolean canEndSessions() {
+        return true;
+    }
+
+    @Override
     public CompletableFuture<Void> endSession(SessionId session) {
         return ask(ended -> endSession(session, ended));
     }

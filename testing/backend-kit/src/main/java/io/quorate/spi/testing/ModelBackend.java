@@ -144,6 +144,11 @@ public final class ModelBackend implements Backend {
     }
 
     @Override
+    public boolean canEndSessions() {
+        return true;
+    }
+
+    @Override
     public CompletableFuture<Void> endSession(SessionId session) {
         time.checkThread();
         CompletableFuture<Void> ended = new CompletableFuture<>();

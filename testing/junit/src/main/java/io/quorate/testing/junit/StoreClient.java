@@ -173,6 +173,11 @@ final class StoreClient implements Backend {
     }
 
     @Override
+    public boolean canEndSessions() {
+        return shared.canEndSessions();
+    }
+
+    @Override
     public CompletableFuture<Void> endSession(SessionId session) {
         return shared.endSession(session);
     }

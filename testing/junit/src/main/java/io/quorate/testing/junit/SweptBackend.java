@@ -64,6 +64,11 @@ final class SweptBackend implements Backend {
     }
 
     @Override
+    public boolean canEndSessions() {
+        return backend.canEndSessions();
+    }
+
+    @Override
     public CompletableFuture<Void> endSession(SessionId session) {
         return backend.endSession(session);
     }
