@@ -35,6 +35,9 @@ import org.slf4j.Logger;
  * The public methods are safe for use by many threads. Unless they say otherwise, the hooks of a subclass run on the
  * serial executor.
  *
+ * <p>A linearizable read precedes the watch, so the first batch includes each write that was confirmed before the
+ * start. If an open {@code GuardedBackend} refuses that read, the watcher starts with the state that its server has.
+ *
  * @param <T> the state; immutable
  */
 @ForAuthors
@@ -68,6 +71,7 @@ public abstract class AbstractWatcher<T> extends Recipe implements Watcher<T> {
         super(host, "watcher of " + kind, name);
         this.watch = new PersistentWatch(
                 context(), serialExecutor(), root, (session, batches) -> watch(session, root, batches), new Updates());
+        watch.preferLatest();
         this.outdatedSince = context().ticker().nanos();
     }
 
@@ -106,7 +110,7 @@ public abstract class AbstractWatcher<T> extends Recipe implements Watcher<T> {
         return cause == null ? "the backend has not answered yet" : String.valueOf(cause.getMessage());
     }
 
-    /** Makes sure that the first batch is not older than the start. */
+    /** Delays the first batch for as long as the read that precedes it is refused. */
     final void requireLatest() {
         watch.requireLatest();
     }

@@ -49,7 +49,10 @@ public class CachingWatcher<T> extends AbstractWatcher<T> {
         return watcher;
     }
 
-    /** Returns a watcher as {@link #start} does, whose first state is not older than this call. */
+    /**
+     * Returns a watcher as {@link #start} does, whose first state is never older than this call. So it has no state
+     * while an open {@code GuardedBackend} refuses reads.
+     */
     public static <T> Watcher<T> startWithLatest(
             RecipeHost host, String kind, String name, Key root, Projection<T> projection) {
         CachingWatcher<T> watcher = new CachingWatcher<>(host, kind, name, root, projection);

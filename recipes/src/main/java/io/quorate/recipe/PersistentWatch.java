@@ -62,6 +62,9 @@ public final class PersistentWatch {
     /** Whether the next batch must not be older than a state that is known already. */
     private boolean needsLatest;
 
+    /** Whether the member should catch up before the first batch. */
+    private boolean prefersLatest;
+
     private @Nullable Subscription watch;
     private volatile @Nullable Session current;
 
@@ -93,6 +96,14 @@ public final class PersistentWatch {
         needsLatest = true;
     }
 
+    /**
+     * Works as {@link #requireLatest()} does, but also begins to watch if the read is refused. An open
+     * {@code GuardedBackend} refuses reads and still allows watches.
+     */
+    void preferLatest() {
+        prefersLatest = true;
+    }
+
     /** Asks for a session and watches on it. */
     public void connect() {
         sessions.connect();
@@ -116,18 +127,24 @@ public final class PersistentWatch {
 
     private void connected(Session session) {
         listener.onSession(session);
-        if (!needsLatest || key.isRoot()) {
+        if (!needsLatest && !prefersLatest) {
             watch(session);
             return;
         }
-        session.get(key, Read.LATEST)
+        // The root cannot be read, and a read of any key lets the member catch up.
+        session.get(key.isRoot() ? RecipeRoots.GROUPS : key, Read.LATEST)
                 .whenComplete((entry, failure) -> executor.execute(() -> {
-                    if (failure == null) {
+                    if (failure == null || mayWatchAfter(Failures.of(failure))) {
                         watch(session);
                     } else {
                         sessions.retry(Failures.of(failure));
                     }
                 }));
+    }
+
+    private boolean mayWatchAfter(QuorateException failedRead) {
+        // An overload passes soon, so it does not justify an outdated state.
+        return !needsLatest && !BackendUnavailableException.Reason.OVERLOADED.isReasonOf(failedRead);
     }
 
     private void watch(Session session) {

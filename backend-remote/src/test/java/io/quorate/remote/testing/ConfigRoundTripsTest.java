@@ -72,8 +72,9 @@ class ConfigRoundTripsTest {
             ourTree = load.stop();
         }
 
-        assertThat(ours.requests()).as(ours.toString()).isLessThanOrEqualTo(5);
-        assertThat(ourTree.requests()).as(ourTree.toString()).isLessThanOrEqualTo(5);
+        // Two of them let the server catch up.
+        assertThat(ours.requests()).as(ours.toString()).isLessThanOrEqualTo(6);
+        assertThat(ourTree.requests()).as(ourTree.toString()).isLessThanOrEqualTo(7);
         // The head, and the revision that it names.
         assertThat(ourChange.requests()).as(ourChange.toString()).isEqualTo(2);
         assertThat(ourBurst.requests()).as(ourBurst.toString()).isEqualTo(2);

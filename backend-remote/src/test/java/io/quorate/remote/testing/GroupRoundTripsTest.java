@@ -77,8 +77,9 @@ class GroupRoundTripsTest {
         }
 
         // One joins, one watches the own entry, which no caller waits for, and three read the group.
-        assertThat(ours.requests()).as(ours.toString()).isLessThanOrEqualTo(5);
-        assertThat(ours.writes()).as(ours.toString()).isOne();
+        // A write and a read let the server catch up before that.
+        assertThat(ours.requests()).as(ours.toString()).isLessThanOrEqualTo(7);
+        assertThat(ours.writes()).as(ours.toString()).isEqualTo(2);
         assertThat(ourChange.requests()).as(ourChange.toString()).isOne();
         assertThat(theirs.requests()).as("the baseline is what we say it is").isEqualTo(27);
     }

@@ -52,7 +52,8 @@ class ServiceRoundTripsTest {
             // One registers, and one watches the own entry, which no caller waits for.
             assertThat(registered.requests()).as(registered.toString()).isLessThanOrEqualTo(2);
             assertThat(registered.writes()).as(registered.toString()).isOne();
-            assertThat(read.requests()).as(read.toString()).isLessThanOrEqualTo(3);
+            // Two let the server catch up, and three read the instances.
+            assertThat(read.requests()).as(read.toString()).isLessThanOrEqualTo(5);
             assertThat(called.requests()).as(called.toString()).isZero();
         }
     }

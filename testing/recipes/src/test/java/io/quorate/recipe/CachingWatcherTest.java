@@ -110,7 +110,6 @@ final class CachingWatcherTest extends ModelClients {
         Quorate client = openAltered();
         CachingWatcher<String> watcher = watch(client);
         watcher.await(MINUTE);
-        assertThat(operations).doesNotContain("get");
 
         // The new session reads first, so that it cannot show an older state.
         refuse("get");
@@ -132,9 +131,48 @@ final class CachingWatcherTest extends ModelClients {
     }
 
     @Test
+    void startCostsOneReadAndOneWatch() throws InterruptedException {
+        Quorate client = openAltered();
+        settle();
+        operations.clear();
+
+        watch(client).await(MINUTE);
+
+        assertThat(operations)
+                .filteredOn(name -> name.matches("get|list|snapshot|commit|watch.*"))
+                .containsExactly("get", "watch(SUBTREE)");
+    }
+
+    @Test
+    void watcherStartsAlthoughItsReadIsRefused() throws InterruptedException {
+        Quorate client = openAltered();
+        put(client, "first");
+        refuse("get");
+
+        assertThat(watch(client).await(MINUTE)).isEqualTo("first");
+    }
+
+    @Test
+    void watcherRepeatsItsReadAfterAnOverload() throws InterruptedException {
+        Quorate client = openAltered();
+        altered.put(
+                "get",
+                call -> () -> CompletableFuture.failedFuture(new BackendUnavailableException(
+                        BackendUnavailableException.Reason.OVERLOADED, "too busy", null)));
+        CachingWatcher<String> watcher = watch(client);
+        settle();
+        assertThatThrownBy(watcher::current).hasMessageContaining("too busy");
+
+        altered.clear();
+
+        assertThat(watcher.await(MINUTE)).isEmpty();
+    }
+
+    @Test
     void refusalIsReportedUntilTheWatchWorks() throws InterruptedException {
         refuseAtOnce("watch(SUBTREE)");
         CachingWatcher<String> watcher = watch(openAltered());
+        settle();
 
         assertThatThrownBy(watcher::current)
                 .hasMessageContaining("refused by the test")

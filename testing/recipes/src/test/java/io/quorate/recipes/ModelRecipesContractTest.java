@@ -6,6 +6,7 @@ import io.quorate.recipes.testing.CatalogContract;
 import io.quorate.recipes.testing.ChildrenContract;
 import io.quorate.recipes.testing.EntryWatcherContract;
 import io.quorate.recipes.testing.FinishedLeaseContract;
+import io.quorate.recipes.testing.FirstStateContract;
 import io.quorate.recipes.testing.FirstUseContract;
 import io.quorate.testing.OnModel;
 import org.junit.jupiter.api.Nested;
@@ -36,6 +37,9 @@ final class ModelRecipesContractTest {
 
     @Nested
     final class FinishedLeaseSuite extends FinishedLeaseContract implements OnModel {}
+
+    @Nested
+    final class FirstStateSuite extends FirstStateContract implements OnModel {}
 
     @Nested
     final class FirstUseSuite extends FirstUseContract implements OnModel {}

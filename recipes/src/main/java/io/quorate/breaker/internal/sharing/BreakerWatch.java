@@ -16,6 +16,7 @@ import io.quorate.recipe.RecipeRoots;
 import io.quorate.recipe.SessionLoop;
 import io.quorate.recipe.Timer;
 import io.quorate.recipe.UserCode;
+import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.Ticker;
@@ -83,6 +84,7 @@ final class BreakerWatch {
     private Timer timer;
     private long ticks;
     private int places;
+    private boolean isCatchingUp;
     private boolean isStarted;
     private boolean isReleased;
     private boolean hasWarned;
@@ -185,9 +187,21 @@ final class BreakerWatch {
         if (next.state().isTerminal()) {
             onState(next, next.state());
         } else {
-            watchAgain(next);
+            catchUpAndWatch(next);
             tickLater();
         }
+    }
+
+    /** A member that lags behind may not know an override yet. If the read fails, its state is better than none. */
+    private void catchUpAndWatch(Session source) {
+        isCatchingUp = true;
+        UserCode.stage(() -> source.get(RecipeRoots.BREAKERS, Read.LATEST))
+                .whenComplete((entry, failure) -> lock.run(() -> {
+                    if (source == session) {
+                        isCatchingUp = false;
+                        watchAgain(source);
+                    }
+                }));
     }
 
     private void onState(Session source, SessionState state) {
@@ -225,7 +239,7 @@ final class BreakerWatch {
 
     private void tick() {
         tickLater();
-        if (session != null && watch == null) {
+        if (session != null && watch == null && !isCatchingUp) {
             watchAgain(session);
         } else if (session == null && context.openSession() != null) {
             // Another recipe has opened a session, so there is no reason to wait for the back-off.

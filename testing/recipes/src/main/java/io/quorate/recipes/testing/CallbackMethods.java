@@ -60,7 +60,7 @@ public final class CallbackMethods {
                         .toList();
     }
 
-    private static boolean isForUsers(Class<?> type) {
+    static boolean isForUsers(Class<?> type) {
         Class<?> outer = type.getEnclosingClass();
         return Modifier.isPublic(type.getModifiers())
                 && !type.isAnnotationPresent(ForAuthors.class)

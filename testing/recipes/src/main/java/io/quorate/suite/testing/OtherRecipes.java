@@ -14,6 +14,7 @@ import io.quorate.recipes.testing.CatalogContract;
 import io.quorate.recipes.testing.ChildrenContract;
 import io.quorate.recipes.testing.EntryWatcherContract;
 import io.quorate.recipes.testing.FinishedLeaseContract;
+import io.quorate.recipes.testing.FirstStateContract;
 import io.quorate.recipes.testing.FirstUseContract;
 import io.quorate.recipes.testing.HandleContract;
 import io.quorate.shard.testing.ShardContract;
@@ -100,6 +101,9 @@ public abstract class OtherRecipes implements BackendFixture.Factory {
 
     @Nested
     final class GrowthSuite extends GrowthContract implements InSuite {}
+
+    @Nested
+    final class FirstStateSuite extends FirstStateContract implements InSuite {}
 
     @Nested
     final class FirstUseSuite extends FirstUseContract implements InSuite {}

@@ -106,6 +106,16 @@ final class GuardedBackendTest {
     }
 
     @Test
+    void watcherStartsWhileTheGuardIsOpen() {
+        Quorate client = client(options().openAsync(guard));
+        keepOpenByDescription();
+
+        assertThat(await(client.watch(KEY).awaitAsync(entries -> true))).isEmpty();
+        assertThat(state()).isEqualTo(CircuitBreaker.State.OPEN);
+        await(client.closeAsync());
+    }
+
+    @Test
     void refusalsThatSayNothingAboutTheBackendDoNotOpenIt() {
         Session session = open();
         await(session.commit(Commit.builder().create(KEY, null).build()));
