@@ -99,9 +99,10 @@ public interface Watcher<T> extends AutoCloseable {
      * Stops watching, and drops the changes that listeners have not received yet. You can still read the last state.
      * You can call this method from any thread, and more than once.
      *
-     * <p>This method waits only if the watcher is saving its state to a local file, the <i>last good file</i>. It then
-     * waits at most for the operation timeout. It never waits if you call it from a callback or from the client's
-     * internal event-loop thread.
+     * <p>If the watcher is saving its state to a local file, the <i>last good file</i>, this method waits for that, at
+     * most for the operation timeout. It skips that wait if you call it from a callback or from the client's internal
+     * event-loop thread. A {@linkplain io.quorate.config.ConfigWatcher#close() watcher of a configuration} also waits
+     * briefly until its status is removed.
      */
     @Override
     void close();

@@ -19,6 +19,9 @@ import java.util.concurrent.CompletableFuture;
  * throws, {@link #close()} breaks the round. An arrival closes itself when its round has ended, and
  * {@link #lastFailure()} then says why the round broke.
  *
+ * <p>If an outage lasts so long that the session may have expired, the state is {@code JOINING} until the party learns
+ * whether the round is broken.
+ *
  * <p>Safe for use by many threads.
  */
 @Incubating

@@ -21,6 +21,7 @@ import io.quorate.recipe.Listeners;
 import io.quorate.recipe.PersistentWatch;
 import io.quorate.recipe.Recipe;
 import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.RecipeState;
 import io.quorate.recipe.Timer;
 import io.quorate.spi.Session;
 import io.quorate.spi.Ticket;
@@ -145,6 +146,11 @@ final class Party extends Recipe implements Arrival {
     protected void onStart() {
         timeout.start("entering " + this, entryTimeout);
         ticket.request();
+    }
+
+    @Override
+    protected RecipeState runningState() {
+        return ticket.isSessionProven() ? super.runningState() : RecipeState.JOINING;
     }
 
     @Override

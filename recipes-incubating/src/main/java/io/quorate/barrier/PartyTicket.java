@@ -55,7 +55,7 @@ final class PartyTicket {
     private final SessionLoop sessions;
     private final CompletableFuture<Void> released = new CompletableFuture<>();
 
-    private @Nullable Session session;
+    private volatile @Nullable Session session;
     private @Nullable CompletableFuture<List<Ticket>> request;
     private @Nullable Ticket ticket;
     private boolean isFirst = true;
@@ -79,6 +79,14 @@ final class PartyTicket {
     /** Returns the session that owns the current ticket. */
     Session session() {
         return requireNonNull(session);
+    }
+
+    /** Returns whether the session of the ticket cannot have expired. Unlike the other methods, it is thread-safe. */
+    boolean isSessionProven() {
+        Session on = session;
+        return on != null
+                && !on.state().isTerminal()
+                && on.provenUntilNanos() - on.ticker().nanos() > 0;
     }
 
     /** Returns the plain value of the ticket: the owner name, without the marks that parties add later. */

@@ -25,8 +25,9 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>The state is {@link RecipeState#ACTIVE} while callers can see the instance, {@link RecipeState#JOINING} until
  * then, and {@link RecipeState#CLOSING} while it drains. The instance registers again by itself whenever its session
- * has expired or its entry was deleted. A lost connection does not change the registration. Safe for use by many
- * threads.
+ * has expired or its entry was deleted. A lost connection alone does not remove the instance. If an outage lasts so
+ * long that the session may have expired, the state returns to {@code JOINING} before callers can miss the instance.
+ * Safe for use by many threads.
  */
 @Incubating
 public interface ServiceRegistration extends RecipeHandle {

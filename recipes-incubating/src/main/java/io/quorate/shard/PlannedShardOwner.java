@@ -183,7 +183,7 @@ final class PlannedShardOwner extends Recipe implements ShardOwner {
     }
 
     private boolean isJoining() {
-        return membership.ticket() == null || isWatchRefused;
+        return membership.provenTicket() == null || isWatchRefused;
     }
 
     @Override

@@ -156,9 +156,13 @@ public interface ConfigWatcher<T> extends Watcher<ConfigSnapshot<T>> {
      * Stops watching, and removes this watcher from {@link ConfigPublisher#status()}. You can still read the current
      * snapshot afterwards. Closing again has no effect.
      *
-     * <p>If the watcher is reading or writing its {@linkplain Builder#lastGoodFile last good file}, this method waits
-     * for that to finish, at most for the client's operation timeout. The method never blocks if you call it from a
-     * Quorate callback or an event loop thread.
+     * <p>Like the release of a lock, this method waits up to one second for the backend to confirm the removal, so that
+     * other clients no longer see the watcher. It does not wait without a connection, on an interrupted thread or on an
+     * event loop thread. The removal then continues in the background.
+     *
+     * <p>If the watcher is reading or writing its {@linkplain Builder#lastGoodFile last good file}, this method first
+     * waits for that to finish, at most for the client's operation timeout. In a Quorate callback, the whole call waits
+     * at most for one second.
      */
     @Override
     void close();

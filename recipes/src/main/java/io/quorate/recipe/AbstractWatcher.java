@@ -6,6 +6,7 @@ import io.quorate.BackendUnavailableException;
 import io.quorate.ForAuthors;
 import io.quorate.Key;
 import io.quorate.QuorateException;
+import io.quorate.SessionClosedException;
 import io.quorate.Subscription;
 import io.quorate.TimeoutExceededException;
 import io.quorate.Watcher;
@@ -173,6 +174,11 @@ public abstract class AbstractWatcher<T> extends Recipe implements Watcher<T> {
         requireNonNull(condition, "condition");
         requireNonNull(atMost, "atMost");
         context().ensureNotInEventLoop();
+        try {
+            ensureOpen();
+        } catch (SessionClosedException clientIsClosed) {
+            // The last state may still meet the condition. Otherwise, the loop throws this exception again.
+        }
         long begun = context().ticker().nanos();
         Supplier<TimeoutExceededException> timeout =
                 () -> new TimeoutExceededException("waiting for " + this, atMost, whyNotYet());

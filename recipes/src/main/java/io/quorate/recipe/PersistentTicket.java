@@ -28,13 +28,16 @@ import org.slf4j.Logger;
  * Keeps one ticket (an entry that ends with its session) in a queue, for recipes such as a group membership. If the
  * ticket is lost, because its session has expired or an operator deleted it, another one replaces it.
  *
- * <p>Confined to an executor that runs its tasks one at a time, except for {@link #ticket()} and
- * {@link #lastFailure()}.
+ * <p>Confined to an executor that runs its tasks one at a time, except for {@link #ticket()}, {@link #provenTicket()}
+ * and {@link #lastFailure()}.
  */
 @ForAuthors
 public final class PersistentTicket {
 
     private static final Logger log = EscapingLogger.of(PersistentTicket.class);
+
+    /** How often to check an unproven session. A session does not report when its proof is extended. */
+    private static final Duration PROOF_INTERVAL = Duration.ofMillis(50);
 
     private final Executor serialExecutor;
     private final String what;
@@ -49,12 +52,12 @@ public final class PersistentTicket {
     /** The confirmed value of the ticket; {@code null} while that is unknown. */
     private @Nullable Bytes written;
 
-    /** Completes when a ticket has the latest value. */
+    /** Completes when a proven ticket has the latest value. */
     private CompletableFuture<Void> upToDate = new CompletableFuture<>();
 
     private boolean writing;
     private boolean ended;
-    private @Nullable Session session;
+    private volatile @Nullable Session session;
 
     /** The request for a ticket that is under way. */
     private @Nullable CompletableFuture<List<Ticket>> request;
@@ -93,6 +96,19 @@ public final class PersistentTicket {
     /** Returns the ticket, or {@code null} if there is none at the moment. */
     public @Nullable Ticket ticket() {
         return ticket;
+    }
+
+    /**
+     * Returns the ticket, or {@code null} if there is none or its session may have expired. Use it to report a state,
+     * because a client without a connection does not learn that its session has expired.
+     */
+    public @Nullable Ticket provenTicket() {
+        // Read the session first, so that a new session never proves the ticket of the former one.
+        Session on = session;
+        boolean isProven = on != null
+                && !on.state().isTerminal()
+                && on.provenUntilNanos() - on.ticker().nanos() > 0;
+        return isProven ? ticket : null;
     }
 
     /** Returns why the last attempt to get a ticket failed; empty once there is one. */
@@ -145,15 +161,26 @@ public final class PersistentTicket {
     /** Replaces the value, now and in all later tickets. */
     public void update(Bytes replacement) {
         value = requireNonNull(replacement, "replacement");
-        if (upToDate.isDone() && !ended) {
-            upToDate = new CompletableFuture<>();
-        }
+        markOutOfDate();
         write();
     }
 
-    /** Completes when the backend has confirmed the latest value. It fails if the ticket is closed before that. */
+    /**
+     * Completes when there is a {@linkplain #provenTicket() proven ticket} and the backend has confirmed its latest
+     * value. It fails if the ticket is closed before that.
+     */
     public CompletableFuture<Void> whenWritten() {
+        if (upToDate.isDone() && provenTicket() == null) {
+            markOutOfDate();
+            write();
+        }
         return upToDate.copy();
+    }
+
+    private void markOutOfDate() {
+        if (upToDate.isDone() && !ended) {
+            upToDate = new CompletableFuture<>();
+        }
     }
 
     private void write() {
@@ -163,7 +190,11 @@ public final class PersistentTicket {
             return;
         }
         if (Objects.equals(value, written)) {
-            upToDate.complete(null);
+            if (provenTicket() != null) {
+                upToDate.complete(null);
+            } else if (!on.state().isTerminal()) {
+                rewrite.set(PROOF_INTERVAL, this::write);
+            }
             return;
         }
         writing = true;

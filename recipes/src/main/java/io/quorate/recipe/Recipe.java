@@ -101,6 +101,15 @@ public abstract class Recipe implements RecipeHandle {
     }
 
     /**
+     * Returns whether the recipe removes its entries without waiting for a task or a callback of the user; false by
+     * default. If so, {@link #close()} {@linkplain RecipeContext#awaitRelease waits for the removal} even where it may
+     * not wait for {@link #whenStopped()}, such as in a callback.
+     */
+    protected boolean releasesWithoutUserCode() {
+        return false;
+    }
+
+    /**
      * Returns the state between start and close. Any thread may call it. By default the recipe is
      * {@link RecipeState#ACTIVE} until a task of its serial executor throws, and {@link RecipeState#DEGRADED} from then
      * on, with that exception as its {@link #lastFailure()}.
@@ -234,7 +243,7 @@ public abstract class Recipe implements RecipeHandle {
                 Thread.currentThread().interrupt();
             }
         }
-        if (stopped.isDone() && !closed.isDone()) {
+        if ((stopped.isDone() || releasesWithoutUserCode()) && !closed.isDone()) {
             context.awaitRelease(() -> closed);
         }
     }

@@ -9,7 +9,7 @@ public enum RecipeState {
     NEW,
     /**
      * The recipe is started, but is not registered in the backend at the moment, so other clients cannot see it. It
-     * keeps trying to register.
+     * keeps trying to register. A recipe also has this state during an outage, once its session may have expired.
      */
     JOINING,
     /** The recipe works normally. A candidate in an election is active both while it waits and while it leads. */

@@ -195,7 +195,15 @@ public final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> impl
         sessionState.close();
         cutOff.cancel();
         selector.firstDecision().complete(false);
-        return super.onClose();
+        CompletableFuture<?> unwatched = super.onClose();
+        return status.isPresent()
+                ? CompletableFuture.allOf(unwatched, status.get().whenRemoved())
+                : unwatched;
+    }
+
+    @Override
+    protected boolean releasesWithoutUserCode() {
+        return status.isPresent();
     }
 
     @Override

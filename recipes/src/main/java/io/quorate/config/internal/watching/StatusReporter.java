@@ -62,6 +62,7 @@ final class StatusReporter {
     private final Executor callbacks;
     private final BiFunction<ConfigEntries, Optional<ConfigEntries>, String> answerTo;
     private final PersistentTicket ticket;
+    private final CompletableFuture<Void> removed = new CompletableFuture<>();
     private final HealthProbe health;
     private final Optional<RequestHistory> requests;
 
@@ -156,17 +157,26 @@ final class StatusReporter {
         requests.ifPresent(RequestHistory::close);
         health.follow(Optional.empty());
         if (announced.isDone()) {
-            ticket.close();
+            release();
             return announced;
         }
         stopTimeout.set(STOP_TIMEOUT, () -> announced.cancel(false));
         return announced.handleAsync(
                 (done, late) -> {
                     stopTimeout.cancel();
-                    ticket.close();
+                    release();
                     return true;
                 },
                 executor);
+    }
+
+    private void release() {
+        ticket.close().thenAccept(removed::complete);
+    }
+
+    /** Completes after {@link #close()}, when the status is gone or its session has ended. It never fails. */
+    CompletableFuture<Void> whenRemoved() {
+        return removed;
     }
 
     /** Asks each rollout to replace this instance. A canary with a problem must count as failed, so it does not ask. */

@@ -74,6 +74,7 @@ final class Handle<T> {
 
     private final String name;
     private final Set<String> reads = new HashSet<>(COMMON_READS);
+    private final Set<String> lastReads = new HashSet<>();
     private final Set<String> queries = new HashSet<>();
     private final Map<String, Class<? extends QuorateException>> ownFailures = new HashMap<>();
 
@@ -86,6 +87,12 @@ final class Handle<T> {
     /** Names methods that need no backend and begin no work, and so keep working after a close. */
     Handle<T> reads(String... methods) {
         reads.addAll(List.of(methods));
+        return this;
+    }
+
+    /** Names methods that refuse a closed handle, but still return its last state after its client has closed. */
+    Handle<T> readsAfterClientClose(String... methods) {
+        lastReads.addAll(List.of(methods));
         return this;
     }
 
@@ -133,6 +140,9 @@ final class Handle<T> {
             return Optional.of(ownFailures.get(method.getName()));
         }
         if (queries.contains(method.getName()) && usual != SessionClosedException.class) {
+            return Optional.empty();
+        }
+        if (lastReads.contains(method.getName()) && usual == SessionClosedException.class) {
             return Optional.empty();
         }
         boolean isSetter =

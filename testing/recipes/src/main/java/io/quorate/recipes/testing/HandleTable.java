@@ -320,7 +320,8 @@ final class HandleTable {
     }
 
     private static <T extends Watcher<?>> Handle<T> watcher(Handle<T> row, Consumer<Setup> change) {
-        return row.reads("current", "age", "isConnected", "await")
+        return row.reads("current", "age", "isConnected")
+                .readsAfterClientClose("await")
                 .onChange(
                         (watcher, listener) -> watcher.onChange(next -> listener.run()),
                         (watcher, setup) -> change.accept(setup))

@@ -17,6 +17,7 @@ import io.quorate.recipes.testing.FinishedLeaseContract;
 import io.quorate.recipes.testing.FirstStateContract;
 import io.quorate.recipes.testing.FirstUseContract;
 import io.quorate.recipes.testing.HandleContract;
+import io.quorate.recipes.testing.StateContract;
 import io.quorate.shard.testing.ShardContract;
 import io.quorate.shard.testing.ShardDeploymentContract;
 import io.quorate.shard.testing.ShardFailureContract;
@@ -98,6 +99,9 @@ public abstract class OtherRecipes implements BackendFixture.Factory {
 
     @Nested
     final class HandleSuite extends HandleContract implements InSuite {}
+
+    @Nested
+    final class StateSuite extends StateContract implements InSuite {}
 
     @Nested
     final class GrowthSuite extends GrowthContract implements InSuite {}
