@@ -140,6 +140,8 @@ tests:
         values: 0 1 0 0 0 1 0 1 0 1 0x20
       - series: quorate_breaker_state{breaker="payments", state="closed"}
         values: 1 0 1 1 1 0x25
+      - series: quorate_breaker_state{breaker="payments", state="half_open"}
+        values: 0 0 0 0 0 0 1 0 1 0 1x20
     alert_rule_test:
       - {alertname: QuorateBreakerOpen, eval_time: 4m}
       - alertname: QuorateBreakerOpen
@@ -149,6 +151,21 @@ tests:
             exp_annotations:
               summary: The circuit breaker payments rejects calls. Look at the service behind it.
       - {alertname: QuorateBreakerOpen, eval_time: 20m}
+  - name: two breakers of a family stay open, and the others are closed
+    interval: 1m
+    input_series:
+      - series: quorate_breaker_state{breaker="endpoints", state="open"}
+        values: 2x5 0x5
+      - series: quorate_breaker_state{breaker="endpoints", state="closed"}
+        values: 98x5 100x5
+    alert_rule_test:
+      - alertname: QuorateBreakerOpen
+        eval_time: 4m
+        exp_alerts:
+          - exp_labels: {severity: warning, breaker: endpoints}
+            exp_annotations:
+              summary: The circuit breaker endpoints rejects calls. Look at the service behind it.
+      - {alertname: QuorateBreakerOpen, eval_time: 7m}
   - name: one caller still waits, and another has given up between two scrapes
     interval: 1m
     input_series:

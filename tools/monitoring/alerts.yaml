@@ -38,7 +38,7 @@ groups:
         expr: |
           max by (cluster, namespace, job, application, breaker) (
             max_over_time(quorate_breaker_state{state="open"}[5m]) > 0
-            and ignoring (state) quorate_breaker_state{state="closed"} == 0
+            and ignoring (state) sum without (state) (quorate_breaker_state{state!="closed"}) > 0
           )
         for: 2m
         labels: {severity: warning}

@@ -11,6 +11,26 @@ public sealed interface BreakerEvent extends QuorateListener.Event {
     /** Returns the {@linkplain QuorateListener.Event#familyOf family} of the name. */
     String family();
 
+    /** A client has created a circuit breaker, which is closed at first. */
+    record Created(String family) implements BreakerEvent {
+        @Override
+        public String toString() {
+            return Printable.describe(this);
+        }
+    }
+
+    /**
+     * A client has freed an unused circuit breaker, or has begun to close. No change of that breaker follows.
+     *
+     * @param state the last state that was reported
+     */
+    record Discarded(String family, CircuitBreaker.State state) implements BreakerEvent {
+        @Override
+        public String toString() {
+            return Printable.describe(this);
+        }
+    }
+
     /**
      * A circuit breaker has another state, as this instance sees it.
      *
@@ -34,6 +54,11 @@ public sealed interface BreakerEvent extends QuorateListener.Event {
      * @param rejected calls that were not permitted
      */
     record Calls(String family, long succeeded, long failed, long slow, long rejected) implements BreakerEvent {
+        @Override
+        public boolean isFrequent() {
+            return true;
+        }
+
         @Override
         public String toString() {
             return Printable.describe(this);

@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
@@ -127,7 +128,9 @@ public final class QuorateMetrics implements QuorateListener, MeterBinder {
 
     @Override
     public void onEvent(Event event) {
-        if (bound || !isKept(event)) {
+        // The states of breakers feed only gauges, which need no registry yet. They may exceed the early events.
+        boolean isBreakerState = event instanceof BreakerEvent && !(event instanceof BreakerEvent.Calls);
+        if (bound || isBreakerState || !isKept(event)) {
             count(event);
         }
     }
@@ -158,10 +161,12 @@ public final class QuorateMetrics implements QuorateListener, MeterBinder {
             configs.of(adopted.family()).revision().set(adopted.revision());
         } else if (event instanceof ConfigEvent.Rejected rejected) {
             configs.of(rejected.family()).rejections().increment();
+        } else if (event instanceof BreakerEvent ofBreaker) {
+            onBreaker(breakers.of(ofBreaker.family()), ofBreaker);
         } else if (event instanceof EventsDropped dropped) {
             droppedEvents().increment((double) dropped.count());
         } else {
-            onOwnershipOrBreaker(event);
+            onOwnership(event);
         }
     }
 
@@ -186,7 +191,7 @@ public final class QuorateMetrics implements QuorateListener, MeterBinder {
         }
     }
 
-    private void onOwnershipOrBreaker(Event event) {
+    private void onOwnership(Event event) {
         if (event instanceof LockEvent.Acquired acquired) {
             LockMeters lock = locks.of(acquired.family());
             lock.acquired().record(acquired.waited());
@@ -210,12 +215,20 @@ public final class QuorateMetrics implements QuorateListener, MeterBinder {
             if (terms != null) {
                 terms.increment();
             }
+        }
+    }
+
+    private static void onBreaker(BreakerMeters breaker, BreakerEvent event) {
+        if (event instanceof BreakerEvent.Created) {
+            breaker.total().incrementAndGet();
+            breaker.hasTotal().set(true);
+        } else if (event instanceof BreakerEvent.Discarded discarded) {
+            breaker.total().decrementAndGet();
+            breaker.changeBy(discarded.state(), -1);
         } else if (event instanceof BreakerEvent.Changed changed) {
-            BreakerMeters breaker = breakers.of(changed.family());
             breaker.changeBy(changed.from(), -1);
             breaker.changeBy(changed.to(), 1);
         } else if (event instanceof BreakerEvent.Calls calls) {
-            BreakerMeters breaker = breakers.of(calls.family());
             breaker.succeeded().increment((double) calls.succeeded());
             breaker.failed().increment((double) calls.failed());
             breaker.rejected().increment((double) calls.rejected());
@@ -339,11 +352,24 @@ public final class QuorateMetrics implements QuorateListener, MeterBinder {
     /**
      * The meters of the circuit breakers of one family.
      *
+     * @param total how many of them exist
+     * @param hasTotal false for a guarded backend, which is one breaker and reports only its changes
      * @param open how many of them are open
-     * @param halfOpen how many of them are half open. All others are closed, also those without an event so far
+     * @param halfOpen how many of them are half open. All others are closed
      */
     private record BreakerMeters(
-            AtomicLong open, AtomicLong halfOpen, Counter succeeded, Counter failed, Counter rejected, Counter slow) {
+            AtomicLong total,
+            AtomicBoolean hasTotal,
+            AtomicLong open,
+            AtomicLong halfOpen,
+            Counter succeeded,
+            Counter failed,
+            Counter rejected,
+            Counter slow) {
+
+        long closed() {
+            return Math.max(0, (hasTotal.get() ? total.get() : 1) - open.get() - halfOpen.get());
+        }
 
         void changeBy(CircuitBreaker.State state, int change) {
             if (state != CircuitBreaker.State.CLOSED) {
@@ -355,17 +381,19 @@ public final class QuorateMetrics implements QuorateListener, MeterBinder {
     private BreakerMeters breakerMeters(String breaker) {
         Tags tags = Tags.of("breaker", breaker);
         String state = "quorate.breaker.state";
-        String present = "1 for the present state of a circuit breaker, 0 for the others";
+        String present = "Circuit breakers of this instance in each state";
         String calls = "quorate.breaker.calls";
         String ended = "Calls through a circuit breaker";
         BreakerMeters created = new BreakerMeters(
+                new AtomicLong(),
+                new AtomicBoolean(),
                 gauge(state, present, tags.and("state", "open")),
                 gauge(state, present, tags.and("state", "half_open")),
                 counter(calls, ended, tags.and("outcome", "succeeded")),
                 counter(calls, ended, tags.and("outcome", "failed")),
                 counter(calls, ended, tags.and("outcome", "rejected")),
                 counter("quorate.breaker.slow.calls", "Calls that took too long", tags));
-        Gauge.builder(state, created, all -> all.open().get() + all.halfOpen().get() == 0 ? 1 : 0)
+        Gauge.builder(state, created, BreakerMeters::closed)
                 .description(present)
                 .tags(tags.and("state", "closed"))
                 .register(meters);

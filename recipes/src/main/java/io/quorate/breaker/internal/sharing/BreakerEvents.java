@@ -42,6 +42,7 @@ final class BreakerEvents {
     private Optional<ManualOverride> override = Optional.empty();
     private BreakerEvent.Calls totals;
     private long nextReportNanos = Long.MIN_VALUE;
+    private boolean isDiscarded;
 
     BreakerEvents(String name, RecipeContext context, CallbackLock lock) {
         this.name = name;
@@ -55,6 +56,20 @@ final class BreakerEvents {
     /** Adds a listener. Called under the lock. */
     Subscription addListener(Consumer<? super Change> listener) {
         return listeners.add(listener);
+    }
+
+    void onCreated() {
+        lock.run(() -> emit(new BreakerEvent.Created(family)));
+    }
+
+    /** Reports the last state to the client's listener, which receives no change afterwards. Idempotent. */
+    void onDiscarded() {
+        lock.run(() -> {
+            if (!isDiscarded) {
+                isDiscarded = true;
+                emit(new BreakerEvent.Discarded(family, state));
+            }
+        });
     }
 
     /** Reports a state, if users can tell it from the one before. Called under the lock. */
@@ -77,7 +92,9 @@ final class BreakerEvents {
                     reason));
         }
         listeners.notify(new Change(name, before, next, nextOverride));
-        emit(new BreakerEvent.Changed(family, before, next, reason));
+        if (!isDiscarded) {
+            emit(new BreakerEvent.Changed(family, before, next, reason));
+        }
     }
 
     void countCall(boolean hasFailed, boolean isSlow) {

@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The circuit breakers of one client. There is one for each name, because two would each see only a part of the calls.
  *
- * <p>The registry refers to a breaker weakly, unless it has a listener or was used within ten minutes (at most 10,000
- * such breakers). So an application may derive names from its data, and never has to close a breaker that other code
- * still uses.
+ * <p>The registry refers to a breaker weakly, unless it has a listener, remembers failures, or was used within ten
+ * minutes. For the last two reasons, it keeps at most the 10,000 breakers that were used last. So an application may
+ * derive names from its data, and never has to close a breaker that other code still uses.
  */
 public final class BreakerRegistry {
 
@@ -53,13 +53,24 @@ public final class BreakerRegistry {
     record Settings(
             @Nullable CircuitBreakerOptions first, @Nullable CircuitBreakerOptions latest) {}
 
+    /** Refers to a breaker weakly, and can still report its end. */
+    private static final class Registered extends WeakReference<SharedCircuitBreaker> {
+
+        final BreakerEvents events;
+
+        Registered(SharedCircuitBreaker breaker) {
+            super(breaker);
+            this.events = breaker.events();
+        }
+    }
+
     private volatile Configuration configuration = (name, ofCode) -> Objects.requireNonNullElse(ofCode, DEFAULTS);
     private final RecipeContext context;
     private final BreakerWatch watch;
-    private final Map<String, WeakReference<SharedCircuitBreaker>> byName = new ConcurrentHashMap<>();
+    private final Map<String, Registered> byName = new ConcurrentHashMap<>();
 
     // The watch's lock guards the fields below.
-    private final Map<Key, WeakReference<SharedCircuitBreaker>> byRoot = new LinkedHashMap<>();
+    private final Map<Key, Registered> byRoot = new LinkedHashMap<>();
     private final Map<Subscription, SharedCircuitBreaker> subscribed = new HashMap<>();
 
     /** The time of each breaker's last use, the oldest first. A breaker with calls renews it once a second. */
@@ -68,10 +79,13 @@ public final class BreakerRegistry {
     /** Outlives the breakers, because an application may set the options at startup and later use only the name. */
     private final Map<String, Settings> remembered = new HashMap<>();
 
+    private boolean isClosing;
+
     private BreakerRegistry(BreakerWatch watch) {
         this.context = watch.context();
         this.watch = watch;
         watch.onCleanup(this::forgetUnused);
+        context.onCloseLast(this::discardAll);
     }
 
     public static BreakerRegistry of(RecipeHost host) {
@@ -116,7 +130,7 @@ public final class BreakerRegistry {
         Key root = BreakerEntries.rootOf(context, written);
         SharedCircuitBreaker other = find(byRoot, root);
         if (other != null) {
-            byName.put(written, new WeakReference<>(other));
+            byName.put(written, new Registered(other));
             return other;
         }
         // As for locks, "/a" and "a" are the same name.
@@ -125,16 +139,23 @@ public final class BreakerRegistry {
                 : written;
         Settings settings = remembered.getOrDefault(name, new Settings(options, null));
         SharedCircuitBreaker breaker = new SharedCircuitBreaker(name, root, this, watch, settings);
+        Registered reference = new Registered(breaker);
+        watch.lock().report(reference.events::onCreated);
         watch.add(breaker.sharing());
         keepUnderLock(breaker);
-        WeakReference<SharedCircuitBreaker> reference = new WeakReference<>(breaker);
-        byRoot.put(root, reference);
+        Registered collected = byRoot.put(root, reference);
+        if (collected != null) {
+            watch.lock().report(collected.events::onDiscarded);
+        }
+        if (isClosing) {
+            watch.lock().report(reference.events::onDiscarded);
+        }
         byName.put(written, reference);
         return breaker;
     }
 
-    private static <K> @Nullable SharedCircuitBreaker find(Map<K, WeakReference<SharedCircuitBreaker>> map, K key) {
-        WeakReference<SharedCircuitBreaker> reference = map.get(key);
+    private static <K> @Nullable SharedCircuitBreaker find(Map<K, Registered> map, K key) {
+        Registered reference = map.get(key);
         return reference == null ? null : reference.get();
     }
 
@@ -189,8 +210,35 @@ public final class BreakerRegistry {
 
     private void forgetUnused() {
         long now = watch.nanos();
-        kept.values().removeIf(lastUse -> now - lastUse >= KEPT_NANOS);
+        kept.forEach((breaker, lastUse) -> {
+            if (now - lastUse >= KEPT_NANOS) {
+                // The check takes the breaker's lock.
+                watch.lock().afterRelease(() -> forgetIfHealthy(breaker, lastUse));
+            }
+        });
         byName.values().removeIf(reference -> reference.refersTo(null));
-        byRoot.values().removeIf(reference -> reference.refersTo(null));
+        for (Iterator<Registered> all = byRoot.values().iterator(); all.hasNext(); ) {
+            Registered reference = all.next();
+            if (reference.refersTo(null)) {
+                all.remove();
+                watch.lock().report(reference.events::onDiscarded);
+            }
+        }
+    }
+
+    private void forgetIfHealthy(SharedCircuitBreaker breaker, long lastUse) {
+        if (!breaker.remembersFailures()) {
+            watch.lock().run(() -> kept.remove(breaker, lastUse));
+        }
+    }
+
+    /** Ends the counting of this client's breakers, because a listener may outlive the client. They keep working. */
+    private CompletableFuture<Void> discardAll() {
+        List<Registered> all = watch.lock().call(() -> {
+            isClosing = true;
+            return List.copyOf(byRoot.values());
+        });
+        all.forEach(reference -> reference.events.onDiscarded());
+        return CompletableFuture.completedFuture(null);
     }
 }

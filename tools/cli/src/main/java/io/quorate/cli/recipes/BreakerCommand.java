@@ -25,6 +25,7 @@ import picocli.CommandLine.Parameters;
 public final class BreakerCommand extends Subcommand.Group {
 
     private static final String NAME = "The name of the breaker, such as payments.";
+    private static final String NO_PATTERN = "* is no pattern, but a part of one breaker's name";
 
     @Command(
             description =
@@ -32,7 +33,8 @@ public final class BreakerCommand extends Subcommand.Group {
     int list() throws InterruptedException {
         try (Quorate quorate = parent.open()) {
             List<Map<String, Object>> rows = new ArrayList<>();
-            Queues.read(quorate.admin().watchCircuitBreakers()).forEach((name, breaker) -> {
+            Map<String, BreakerSnapshot> all = Queues.read(quorate.admin().watchCircuitBreakers());
+            all.forEach((name, breaker) -> {
                 Map<String, Object> row = new LinkedHashMap<>();
                 row.put("name", name);
                 row.put("state", state(breaker));
@@ -40,6 +42,7 @@ public final class BreakerCommand extends Subcommand.Group {
                 rows.add(row);
             });
             parent.output().rows(rows);
+            noteIfIncomplete(all);
             return rows.stream().allMatch(row -> "closed".equals(row.get("state"))) ? 0 : 1;
         }
     }
@@ -58,7 +61,8 @@ public final class BreakerCommand extends Subcommand.Group {
     int show(@Parameters(paramLabel = "NAME", description = NAME) String name) throws InterruptedException {
         try (Quorate quorate = parent.open()) {
             Map<String, BreakerSnapshot> all = Queues.read(quorate.admin().watchCircuitBreakers());
-            if (Names.looksMistyped(name, all.keySet())) {
+            boolean isIncomplete = noteIfIncomplete(all);
+            if (!isIncomplete && Names.looksMistyped(name, all.keySet())) {
                 throw new IllegalArgumentException(
                         "'" + name + "' has no open instance and no override; see quorate breaker list"
                                 + Names.hint(name, all.keySet()));
@@ -67,7 +71,8 @@ public final class BreakerCommand extends Subcommand.Group {
                     all.getOrDefault(name, new BreakerSnapshot(Optional.empty(), Optional.empty(), List.of()));
             noteIfUnknown(name, all);
             Map<String, Object> item = new LinkedHashMap<>();
-            item.put("state", state(breaker));
+            String state = state(breaker);
+            item.put("state", isIncomplete && state.equals("closed") ? "unknown" : state);
             breaker.overrideAt(Instant.now()).ifPresent(override -> {
                 item.put("because", override.reason());
                 item.put("at most for", override.timeToLive());
@@ -97,11 +102,16 @@ public final class BreakerCommand extends Subcommand.Group {
                             defaultValue = "1h",
                             description = "How long at most. The default is ${DEFAULT-VALUE}.")
                     Duration time,
-            @Option(names = "--new", description = "Accepts a name that resembles a listed one.") boolean isNew)
+            @Option(names = "--new", description = "Accepts a name that resembles a listed one, or that contains *.")
+                    boolean isNew)
             throws InterruptedException {
         String reason = parent.operator().requiredReason();
         try (Quorate quorate = parent.openForChange()) {
             Map<String, BreakerSnapshot> all = Queues.read(quorate.admin().watchCircuitBreakers());
+            if (name.contains("*") && !isNew) {
+                throw new IllegalArgumentException("'" + name + "' would override only a breaker of exactly that name: "
+                        + NO_PATTERN + ". Override each breaker by its name. If the name is right, add --new");
+            }
             if (Names.looksMistyped(name, all.keySet()) && !isNew) {
                 throw new IllegalArgumentException("'" + name + "' looks mistyped" + Names.hint(name, all.keySet())
                         + ". If the name is right, add --new");
@@ -139,10 +149,24 @@ public final class BreakerCommand extends Subcommand.Group {
         }
     }
 
+    /** Returns whether open breakers may be missing, and says so. */
+    private boolean noteIfIncomplete(Map<String, BreakerSnapshot> all) {
+        List<String> atLimit = BreakerSnapshot.instancesAtLimit(all.values());
+        if (!atLimit.isEmpty()) {
+            parent.notices()
+                    .say("this answer may be incomplete: an instance reports at most " + BreakerSnapshot.MAX_REPORTED
+                            + " open breakers, and " + atLimit.get(0)
+                            + (atLimit.size() == 1 ? " has" : " and " + (atLimit.size() - 1) + " more have")
+                            + " reached that limit. The log and the metrics of an instance cover all its breakers");
+        }
+        return !atLimit.isEmpty();
+    }
+
     private void noteIfUnknown(String name, Map<String, BreakerSnapshot> all) {
         if (!all.containsKey(name)) {
             parent.notices()
                     .say("closed breakers report nothing, so check that your application uses the name '" + name + "'"
+                            + (name.contains("*") ? "; " + NO_PATTERN : "")
                             + Names.hint(name, all.keySet()));
         }
     }
