@@ -61,6 +61,11 @@ final class CachedQuery<T> {
         return current;
     }
 
+    /** Lets the backend prepare the next answer if the latest one is old. */
+    void refresh() {
+        ask();
+    }
+
     /** Returns the latest answer without waiting, and lets the backend prepare the next one if it is old. */
     Optional<T> known() {
         ask();
@@ -88,9 +93,14 @@ final class CachedQuery<T> {
     }
 
     /** Returns the age of the answer if a later question has failed or is overdue, and otherwise zero. */
-    synchronized Duration age() {
+    Duration age() {
+        return age(FIRST_ANSWER_TIMEOUT);
+    }
+
+    /** Returns the age as {@link #age()} does, for a question that is overdue after the given time. */
+    synchronized Duration age(Duration patience) {
         long now = System.nanoTime();
-        boolean isOverdue = latest != null && !latest.isDone() && now - asked > FIRST_ANSWER_TIMEOUT.toNanos();
+        boolean isOverdue = latest != null && !latest.isDone() && now - asked > patience.toNanos();
         return isFailing || isOverdue ? Duration.ofNanos(now - answered) : Duration.ZERO;
     }
 

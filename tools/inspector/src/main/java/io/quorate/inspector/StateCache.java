@@ -2,6 +2,7 @@ package io.quorate.inspector;
 
 import io.quorate.Admin.Kind;
 import io.quorate.AuditRecord;
+import io.quorate.Entry;
 import io.quorate.Quorate;
 import io.quorate.breaker.BreakerSnapshot;
 import io.quorate.config.ConfigPublisher;
@@ -14,6 +15,7 @@ import io.quorate.lease.QueueView;
 import io.quorate.lock.LockWatchers;
 import io.quorate.queue.TaskQueue;
 import io.quorate.queue.TaskQueueSnapshot;
+import io.quorate.recipe.RecipeRoots;
 import io.quorate.shard.ShardMap;
 import io.quorate.shard.ShardOwner;
 import io.quorate.spi.BackendView;
@@ -24,9 +26,11 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BinaryOperator;
 
 /**
  * The state of the backend, as the inspector knows it. While a page is open, it watches the recipes, and asks for the
@@ -41,6 +45,9 @@ final class StateCache implements AutoCloseable {
             List.of(Kind.LOCK, Kind.READ_WRITE_LOCK, Kind.SEMAPHORE, Kind.LEADERSHIP, Kind.JOB);
 
     private static final Duration CLEANUP_INTERVAL = Duration.ofSeconds(5);
+
+    /** How long the backend may take for the heartbeat before the page warns. */
+    private static final Duration HEARTBEAT_PATIENCE = Duration.ofMillis(1500);
 
     final OnDemandWatch<BreakerSnapshot> breakers;
     final OnDemandWatch<Integer> permitOverrides;
@@ -58,6 +65,9 @@ final class StateCache implements AutoCloseable {
 
     /** To list the sessions, the backend reads all entries. */
     final CachedQuery<List<OpenSession>> sessions;
+
+    /** A watcher notices a frozen backend only when its connection times out. An unanswered read shows it sooner. */
+    private final CachedQuery<Optional<Entry>> heartbeat;
 
     private final Map<Kind, OnDemandWatch<QueueView>> queues = new EnumMap<>(Kind.class);
     private final List<OnDemandWatch<?>> watchers;
@@ -89,6 +99,7 @@ final class StateCache implements AutoCloseable {
         placeName = quorate.admin().placeName();
         sessions = new CachedQuery<>(quorate.admin()::sessionsAsync, Duration.ofSeconds(10));
         audit = new CachedQuery<>(quorate.admin()::auditLogAsync, Duration.ofSeconds(5));
+        heartbeat = new CachedQuery<>(() -> quorate.getAsync(RecipeRoots.LOCKS), Duration.ofMillis(800));
         watchers = new ArrayList<>(List.of(
                 breakers, permitOverrides, jobs, groups, services, taskQueues, shards, configs, configInstances));
         watchers.addAll(queues.values());
@@ -112,12 +123,12 @@ final class StateCache implements AutoCloseable {
         return found;
     }
 
-    /** Returns for how long what is shown may have been out of date. */
+    /** Returns for how long the page may have been out of date, and checks that the backend still answers. */
     Duration age() {
+        heartbeat.refresh();
         return watchers.stream()
                 .map(OnDemandWatch::age)
-                .max(Duration::compareTo)
-                .orElse(Duration.ZERO);
+                .reduce(heartbeat.age(HEARTBEAT_PATIENCE), BinaryOperator.maxBy(Duration::compareTo));
     }
 
     @Override

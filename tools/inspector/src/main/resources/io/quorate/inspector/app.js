@@ -1,5 +1,5 @@
 import { render } from './preact.mjs';
-import { html, Chart, duration, number, plural, post, token, visible } from './parts.js';
+import { html, Chart, ON_ITS_WAY, confirmation, duration, number, plural, post, spelled, token, visible } from './parts.js';
 import { ConfigDialog } from './config.js';
 import { SECTIONS, spark } from './sections.js';
 
@@ -11,7 +11,13 @@ const SAMPLES = 600;
 /** A watch that has just opened is out of date for a moment, which is no reason for an alarm. */
 const STALE_MILLIS = 1000;
 
-const state = { answer: null, failure: null, asked: 0, waiting: false, dialog: null, config: null, said: null, section: null };
+/** After this time without an answer, the page is not live, and a chart gets a gap. */
+const SILENT_SECONDS = 3;
+
+const state = {
+  answer: null, answered: 0, failure: null, asked: 0, waitingSince: null,
+  dialog: null, config: null, opener: null, notices: [], section: null, panel: null,
+};
 const history = new Map();
 
 // ---- what the page shows is in its address, so that it can be pasted into a chat
@@ -23,7 +29,7 @@ function place() {
     section: SECTIONS[section] ? section : 'LOCK',
     search: parameters.get('search') || '',
     sort: parameters.get('sort') || '',
-    from: Number(parameters.get('from') || 0),
+    from: Math.max(0, parseInt(parameters.get('from'), 10) || 0),
     item: parameters.get('item'),
   };
 }
@@ -54,14 +60,20 @@ async function refresh() {
   keepToken();
   const here = place();
   const asked = ++state.asked;
-  state.waiting = true;
+  state.waitingSince ??= Date.now();
   try {
     const question = new URLSearchParams(address({ ...here, rows: ROWS }).slice(1));
     const response = await fetch('api/rows?' + question, { signal: AbortSignal.timeout(10000) });
     const answer = await response.json();
     if (asked !== state.asked) return;
     if (!response.ok) throw new Error(answer.error);
-    state.answer = { ...answer, section: here.section };
+    if (here.from > 0 && here.from >= answer.total) {
+      // The list has shrunk, so its last page takes the place of this one.
+      go({ from: Math.max(0, Math.ceil(answer.total / ROWS) - 1) * ROWS }, true);
+      return;
+    }
+    state.answer = { ...answer, section: here.section, itemName: here.item };
+    state.answered = Date.now();
     state.failure = null;
     if (state.config && here.section === 'CONFIG' && answer.item?.name === state.config.item.name) state.config.item = answer.item;
     remember(here.section, answer);
@@ -69,9 +81,11 @@ async function refresh() {
     if (asked !== state.asked) return;
     state.failure = e instanceof TypeError || e.name === 'TimeoutError' ? 'The inspector does not answer' : e.message;
   }
-  state.waiting = false;
+  state.waitingSince = null;
   draw();
 }
+
+const second = () => Math.floor(Date.now() / 1000);
 
 /** Keeps the course of the numbers that the charts show. */
 function remember(section, answer) {
@@ -79,19 +93,27 @@ function remember(section, answer) {
   if (!measure) return;
   const shown = new Map([...answer.rows, answer.item].filter(Boolean).map((row) => [row.name, row]));
   for (const [name, row] of shown) {
-    const known = history.get(section + name) || { at: 0, samples: [] };
-    // Between two seconds the page also asks when the operator clicks.
-    if (Date.now() - known.at < 700) continue;
-    known.at = Date.now();
+    const known = history.get(section + name) || { at: second(), samples: [] };
     const value = answer.ageMillis >= STALE_MILLIS ? undefined : measure.value(row);
-    known.samples = [...known.samples, value].slice(-SAMPLES);
-    history.set(section + name, known);
+    // Between two seconds the page also asks when the operator clicks. The later value counts.
+    history.set(section + name, { at: second(), samples: [...untilNow(known).slice(0, -1), value] });
   }
 }
 
-const samples = (section, name) => (history.get(section + name) || {}).samples;
+/** Returns one value for each second up to the present one. The seconds in which the page did not look are unknown. */
+function untilNow({ at, samples }) {
+  const missed = Math.max(0, Math.min(SAMPLES, second() - at));
+  return [...samples, ...Array(missed).fill(missed > SILENT_SECONDS ? undefined : samples.at(-1))].slice(-SAMPLES);
+}
+
+const samples = (section, name) => history.has(section + name) ? untilNow(history.get(section + name)) : undefined;
 
 // ---- the table
+
+function choose(item) {
+  if (item === state.panel) document.querySelector('aside').focus();
+  go({ item });
+}
 
 function Table({ here, answer }) {
   const section = SECTIONS[here.section];
@@ -104,8 +126,8 @@ function Table({ here, answer }) {
       <thead><tr>${section.heads.map((head, i) => html`<th class=${kind(i)}>${head}</th>`)}</tr></thead>
       <tbody>${answer.rows.map((row) => html`
         <tr key=${row.name} class=${here.item === row.name ? 'selected' : ''} tabindex="0"
-            onClick=${() => go({ item: row.name })}
-            onKeyDown=${(e) => e.key === 'Enter' && go({ item: row.name })}>
+            data-name=${encodeURIComponent(row.name)} onClick=${() => choose(row.name)}
+            onKeyDown=${(e) => e.key === 'Enter' && choose(row.name)}>
           <${section.Row} row=${row} spark=${spark(section, samples(here.section, row.name))} />
         </tr>`)}
       </tbody>
@@ -114,7 +136,7 @@ function Table({ here, answer }) {
 }
 
 function Pages({ here, total }) {
-  if (total <= ROWS) return null;
+  if (total <= ROWS && here.from === 0) return null;
   const last = Math.min(total, here.from + ROWS);
   return html`<nav class="pages" aria-label="Pages">
     <button disabled=${here.from === 0} onClick=${() => go({ from: Math.max(0, here.from - ROWS) })}>Previous</button>
@@ -126,15 +148,16 @@ function Pages({ here, total }) {
 function Details({ here, answer }) {
   if (!here.item || !answer) return null;
   const { Details: Body, measure, unlisted } = SECTIONS[here.section];
-  const item = answer.item || unlisted?.(here.item);
-  const needsToken = answer.actions || (answer.configValues && here.section === 'CONFIG');
   // Until the answer comes, the last item is no answer to this question.
-  if (item && item.name !== here.item) return null;
-  return html`<aside aria-label=${here.item}>
+  const loaded = answer.itemName === here.item;
+  const item = loaded && (answer.item || unlisted?.(here.item));
+  const needsToken = answer.actions || (answer.configValues && here.section === 'CONFIG');
+  return html`<aside key=${here.section + here.item} aria-label=${here.item} tabindex="-1">
+    <${Notices} />
     <header><h2>${here.item}</h2><button class="close" aria-label="Close" onClick=${() => go({ item: null })}>×</button></header>
-    ${!item && html`<p class="empty">No client uses it at the moment.</p>`}
+    ${!item && html`<p class="empty">${loaded ? 'No client uses it at the moment.' : 'Loading …'}</p>`}
     ${item && item.problem && html`<p class="reason">${item.problem}</p>`}
-    ${answer.item && measure && html`<${Chart} measure=${measure} samples=${samples(here.section, item.name)} />`}
+    ${item && answer.item && measure && html`<${Chart} measure=${measure} samples=${samples(here.section, item.name)} />`}
     ${item && html`<${Body} section=${here.section} item=${item} act=${answer.actions && token() !== null && open}
       view=${needsToken && token() !== null && openConfig} values=${answer.configValues} />`}
     ${item && needsToken && token() === null && html`<p class="soft">To ${answer.actions ? 'act' : 'see the values'}, open the address with the token that the inspector gave at its start.</p>`}
@@ -143,9 +166,38 @@ function Details({ here, answer }) {
 
 // ---- actions
 
-function open(dialog) {
-  state.dialog = dialog;
-  state.said = null;
+/** Removes the results of earlier actions. A request that is on its way keeps its notice. */
+function forgetResults() {
+  state.notices = state.notices.filter((notice) => notice.tone === 'note');
+}
+
+/**
+ * Sends an action, and reports its result on the page, because the operator may close the dialog before the answer.
+ * While `isOpen()` holds, a failure is left to the dialog, and thrown.
+ */
+async function send(title, order, isOpen) {
+  const subject = `${title} (${order.name})`;
+  const notice = { tone: 'note', text: `${subject}: ${ON_ITS_WAY}` };
+  state.notices.push(notice);
+  draw();
+  try {
+    Object.assign(notice, { tone: 'said', text: 'Done: ' + (await post('api/act', order)).done });
+    if (isOpen()) close();
+  } catch (e) {
+    Object.assign(notice, { tone: 'alarm', text: `${subject}: ${e.message}` });
+    if (!isOpen()) return;
+    state.notices = state.notices.filter((each) => each !== notice);
+    throw e;
+  } finally {
+    draw();
+    refresh();
+  }
+}
+
+function open(task) {
+  state.dialog = { task, busy: false, error: null };
+  state.opener = document.activeElement;
+  forgetResults();
   draw();
   const element = document.querySelector('dialog');
   element.querySelector('form').reset();
@@ -154,50 +206,55 @@ function open(dialog) {
 
 async function act(event) {
   event.preventDefault();
-  const { title, text, ...order } = state.dialog;
-  const form = new FormData(event.target);
+  const { dialog } = state;
+  if (!dialog || dialog.busy) return;
+  const { title, text, ...order } = dialog.task;
+  const { confirmed, reason, operator } = Object.fromEntries(new FormData(event.target));
+  Object.assign(dialog, { busy: true, error: null });
   try {
-    state.said = (await post('api/act', { ...order, confirmed: form.get('confirmed'), reason: form.get('reason'), operator: form.get('operator') })).done;
-    close();
+    await send(title, { ...order, confirmed: confirmation(confirmed, order.name), reason, operator }, () => state.dialog === dialog);
   } catch (e) {
-    state.said = e.message;
+    Object.assign(dialog, { busy: false, error: e.message });
+    draw();
   }
-  refresh();
 }
 
+/** Closes the open dialog, and returns the focus to the button that opened it, or else to the panel. */
 function close() {
   document.querySelector('dialog').close();
   state.dialog = null;
+  state.config = null;
   draw();
+  (state.opener?.isConnected ? state.opener : home()).focus();
 }
 
+/** The controls of a busy dialog are not `disabled`, because they would lose the focus. */
 function Dialog() {
-  const dialog = state.dialog || {};
-  return html`<dialog onCancel=${close}>
+  const { task = {}, busy = false, error } = state.dialog || {};
+  return html`<dialog class="action" aria-label=${task.title} onCancel=${close} onClose=${(e) => state.dialog && !e.target.open && close()}>
     <form onSubmit=${act}>
-      <h2>${dialog.title}</h2>
+      <h2>${task.title}</h2>
       <p class="place">${backend()}</p>
-      <p>${dialog.text}</p>
-      <label>Your name <input name="operator" maxlength="60" autocomplete="username" /></label>
-      <label>Reason, for the audit log <input name="reason" required maxlength="200" autocomplete="off" /></label>
-      <label><span>Type <code>${dialog.name}</code> to confirm</span> <input name="confirmed" required autocomplete="off" /></label>
-      ${state.dialog && state.said && html`<p class="reason">${state.said}</p>`}
-      <footer><button type="button" onClick=${close}>Cancel</button><button class="danger">${dialog.title}</button></footer>
+      <p>${task.text}</p>
+      <label>Your name <input name="operator" readonly=${busy} maxlength="60" autocomplete="username" /></label>
+      <label>Reason, for the audit log <input name="reason" readonly=${busy} required maxlength="200" autocomplete="off" /></label>
+      <label><span>Type <code>${spelled(task.name ?? '')}</code> to confirm</span>
+        <input name="confirmed" readonly=${busy} required autocomplete="off" autocapitalize="off" spellcheck=${false} /></label>
+      <footer>
+        <div role="status">${busy && html`<p class="note">${ON_ITS_WAY}</p>`}${error && html`<p class="reason">${error}</p>`}</div>
+        <button type="button" onClick=${close}>${busy ? 'Close' : 'Cancel'}</button>
+        <button class="danger" aria-disabled=${busy}>${task.title}</button>
+      </footer>
     </form>
   </dialog>`;
 }
 
 function openConfig(task) {
-  state.config = task;
-  state.said = null;
+  state.config = { ...task, onSend: (order) => send(task.title, order, () => state.config === config) };
+  const { config } = state;
+  state.opener = document.activeElement;
+  forgetResults();
   draw();
-}
-
-function closeConfig(done) {
-  state.config = null;
-  state.said = done;
-  draw();
-  refresh();
 }
 
 // ---- the page
@@ -221,12 +278,36 @@ const backend = () => state.answer && state.answer.place;
 
 const cluster = () => state.answer && state.answer.cluster;
 
+/** Returns why the page may be out of date, and for how long; nothing if it is live. */
+function trouble() {
+  const { answer, answered, failure, waitingSince } = state;
+  const silence = Date.now() - answered;
+  if (failure) return { cause: failure, age: answer ? `. The last answer came ${duration(silence)} ago` : '' };
+  if (answer?.ageMillis >= STALE_MILLIS) return { cause: 'The backend has not answered', age: ' for ' + duration(answer.ageMillis + silence) };
+  const overdue = answer && waitingSince !== null && Date.now() - waitingSince >= SILENT_SECONDS * 1000;
+  return overdue && { cause: 'The inspector has not answered', age: ' for ' + duration(silence) };
+}
+
+/** Shows the warning and the results of actions. The panel repeats them where it covers the table. */
+function Notices() {
+  const { cause, age } = trouble() || {};
+  return html`<div class="notices">
+    ${cause && html`<p class="alarm">${cause}${age}. What you see may be out of date.</p>`}
+    ${state.notices.map(({ tone, text }) => html`<p class=${tone}>${text}</p>`)}
+  </div>`;
+}
+
+/** Reads the notices aloud. It leaves out the age, which changes each second, and waits until no dialog blocks it. */
+function Announcer() {
+  const texts = state.dialog || state.config ? [] : [(trouble() || {}).cause, ...state.notices.map(({ text }) => text)];
+  return html`<div class="announcer" role="status">${texts.filter(Boolean).map((text) => html`<p key=${text}>${text}</p>`)}</div>`;
+}
+
 function Page() {
   const here = place();
   const answer = state.answer && state.answer.section === here.section ? state.answer : null;
   const { title, about, urgent, Summary, unlisted } = SECTIONS[here.section];
-  const stale = state.answer && state.answer.ageMillis >= STALE_MILLIS ? state.answer.ageMillis : 0;
-  const live = state.answer && !state.failure && !stale;
+  const live = state.answer && !trouble();
   return html`
     <header class="top">
       <a class="brand" href="#"><img src="icon.svg" alt="" /> Quorate</a>
@@ -237,27 +318,45 @@ function Page() {
       <span class=${'live ' + (live ? '' : 'off')}>${live ? 'live' : 'not live'}</span>
     </header>
     <${Sections} here=${here} />
-    <main>
-      ${state.failure && html`<p class="alarm">${state.failure}. What you see may be out of date.</p>`}
-      ${!state.failure && stale > 0 && html`<p class="alarm">The backend has not answered for ${duration(stale)}. What you see may be out of date.</p>`}
+    <main tabindex="-1">
+      <${Notices} />
       ${answer && answer.doubt && html`<p class="doubt">Check the address and the namespace: ${answer.doubt}.</p>`}
-      ${!state.dialog && state.said && html`<p class="said">Done: ${state.said}</p>`}
       <div class="title"><div><h1>${title}</h1><p class="soft">${about}</p></div>
         ${urgent && html`<button aria-pressed=${here.sort !== ''} onClick=${() => go({ sort: here.sort ? '' : 'urgent', from: 0 })}>${urgent}</button>`}
       </div>
       ${answer && Summary && html`<${Summary} answer=${answer} />`}
       ${answer ? html`<${Table} here=${here} answer=${answer} />` : !state.failure && html`<p class="empty">Loading …</p>`}
       ${answer && unlisted && here.search && !answer.rows.some((row) => row.name === here.search)
-        && html`<p><button class="unlisted" onClick=${() => go({ item: here.search })}>Show “${here.search}”</button></p>`}
+        && html`<p><button class="unlisted" data-name=${encodeURIComponent(here.search)} onClick=${() => choose(here.search)}>Show “${here.search}”</button></p>`}
     </main>
     <${Details} here=${here} answer=${answer} />
-    <${Dialog} />
-    ${state.config && html`<${ConfigDialog} key="config" ...${state.config} place=${backend()} onClose=${closeConfig} />`}`;
+    <${Announcer} key="announcer" />
+    <${Dialog} key="dialog" />
+    ${state.config && html`<${ConfigDialog} key="config" ...${state.config} place=${backend()} onClose=${close} />`}`;
+}
+
+const home = () => document.querySelector('aside') ?? document.querySelector('main');
+
+/** Moves the focus into a panel that opens, back to its row when it closes, and away from a control that is gone. */
+function moveFocus(before) {
+  const former = state.panel;
+  state.panel = document.querySelector('aside') && place().item;
+  const lost = !before.isConnected || before.disabled;
+  if (state.dialog || state.config) return;
+  if (state.panel && state.panel !== former) {
+    home().focus({ preventScroll: true });
+  } else if (lost) {
+    const row = former && !state.panel && document.querySelector(`[data-name="${encodeURIComponent(former)}"]`);
+    (row || home()).focus({ preventScroll: true });
+  }
 }
 
 function draw() {
+  const focused = document.activeElement ?? document.body;
+  if (state.section !== place().section) forgetResults();
   document.title = [SECTIONS[place().section].title, cluster(), backend(), 'Quorate'].filter(Boolean).map(visible).join(' · ');
   render(html`<${Page} />`, document.body);
+  moveFocus(focused);
   if (state.section !== place().section) {
     state.section = place().section;
     // On a phone the sections are a line to scroll.
@@ -279,7 +378,7 @@ addEventListener('keydown', (e) => {
 });
 document.addEventListener('visibilitychange', () => document.hidden || refresh());
 // A slow answer must arrive before the next question, which would make it worthless.
-setInterval(() => document.hidden || state.waiting || refresh(), 1000);
+setInterval(() => document.hidden || (state.waitingSince === null ? refresh() : draw()), 1000);
 document.body.textContent = '';
 // Without a quorum the first answer takes seconds, and the operator needs the link to the members.
 draw();

@@ -1,5 +1,5 @@
 import { Component, createRef } from './preact.mjs';
-import { html, Badge, plural, post, time } from './parts.js';
+import { html, Badge, ON_ITS_WAY, confirmation, plural, post, spelled, time } from './parts.js';
 
 const DOCUMENT = 'document';
 const VERBS = { publish: 'Publish', rollback: 'Roll back', promote: 'Promote' };
@@ -267,13 +267,17 @@ export class ConfigDialog extends Component {
   }
 
   /** Runs one request at a time. The fields are disabled meanwhile, so an answer always belongs to the input. */
-  async request(work) {
-    this.setState({ busy: true, error: null, check: null, force: false });
-    try {
-      this.setState({ ...(await work()), busy: false });
-    } catch (e) {
-      this.setState({ error: e.message, busy: false });
-    }
+  async request(work, sending = false) {
+    // The state changes only with the next drawing, which a second click may precede.
+    if (this.isBusy) return;
+    this.isBusy = true;
+    const focused = document.activeElement;
+    this.setState({ busy: true, sending, error: null, check: null, force: false });
+    const result = await work().catch((e) => ({ error: e.message }));
+    this.isBusy = false;
+    // A control loses the focus while it is disabled.
+    const refocus = () => this.dialog.current && (focused.disabled || !focused.isConnected ? this.dialog.current : focused).focus();
+    this.setState({ ...result, busy: false, sending: false }, refocus);
   }
 
   load(base) {
@@ -304,14 +308,19 @@ export class ConfigDialog extends Component {
   publish = (event) => {
     event.preventDefault();
     const { operator, reason, confirmed, force } = this.state;
-    this.request(async () => this.props.onClose((await post('api/act', { ...this.order(), operator, reason, confirmed, force })).done));
+    const { item, onSend } = this.props;
+    this.request(async () => onSend({ ...this.order(), operator, reason, confirmed: confirmation(confirmed, item.name), force }), true);
   };
 
-  /** The escape key must not discard edits. */
-  closed = () => (this.isEditor && this.state.rows?.some(isChanged) ? this.dialog.current?.showModal() : this.props.onClose());
+  /** The escape key must not discard edits that are not sent yet. */
+  closed = () => {
+    const { rows, sending } = this.state;
+    if (this.isEditor && !sending && rows?.some(isChanged)) this.dialog.current?.showModal();
+    else if (this.dialog.current) this.props.onClose();
+  };
 
   render({ item, action, revision, title, onClose }, state) {
-    const { rows, base, check, busy, error, force } = state;
+    const { rows, base, check, busy, sending, error, force } = state;
     const outdated = action && rows && !busy && base !== item.revision;
     const refused = check && check.reasons.length > 0;
     const inStages = state.target === 'stages';
@@ -319,7 +328,7 @@ export class ConfigDialog extends Component {
       && 'The page rolls out only values that all instances let it show. Publish a canary, or use the command line.';
     const blocked = !check || outdated || obstacle || (refused && !force);
     const field = (name) => ({ name, required: true, autocomplete: 'off', value: state[name], onInput: (e) => this.setState({ [name]: e.target.value }) });
-    return html`<dialog class="config" ref=${this.dialog} aria-label=${title} onClose=${this.closed}>
+    return html`<dialog class="config" ref=${this.dialog} aria-label=${title} tabindex="-1" onClose=${this.closed}>
       <form onSubmit=${this.publish} spellcheck=${false}>
         <h2>${item.name} · ${title}</h2>
         <p class="place">${this.props.place}</p>
@@ -335,17 +344,17 @@ export class ConfigDialog extends Component {
           ${action && html`<${Target} ...${state} action=${action} watchers=${item.watchers} onChange=${this.change} />
             <label>Your name <input ...${field('operator')} required=${false} maxlength="60" /></label>
             <div class="pair"><label>Reason, for the history <input ...${field('reason')} maxlength="200" /></label>
-              <label><span>Type <code>${item.name}</code> to confirm</span> <input ...${field('confirmed')} /></label></div>`}
+              <label><span>Type <code>${spelled(item.name)}</code> to confirm</span> <input ...${field('confirmed')} /></label></div>`}
         </fieldset>`}
         ${item.canary && (action === 'rollback' || (this.isEditor && force)) && html`<p class="note">This also ends canary ${item.canary.revision}.</p>`}
         ${outdated && html`<p class="note line">Revision ${item.revision} was published in the meantime.
           <button type="button" onClick=${() => this.load(item.revision)}>Continue from it</button></p>`}
         ${check && html`<${Answers} check=${check} obstacle=${obstacle} />`}
-        ${busy && html`<p class="soft" role="status">Waiting for the instances …</p>`}
+        ${busy && html`<p class=${sending ? 'note' : 'soft'} role="status">${sending ? ON_ITS_WAY : 'Waiting for the instances …'}</p>`}
         ${error && html`<p class="reason" role="alert">${error}</p>`}
         <footer>
           ${refused && !inStages && html`<${Option} checked=${force} onChange=${(chosen) => this.setState({ force: chosen })}>Force it despite the refusal<//>`}
-          <button type="button" onClick=${() => onClose()}>${action ? 'Cancel' : 'Close'}</button>
+          <button type="button" onClick=${() => onClose()}>${action && !sending ? 'Cancel' : 'Close'}</button>
           ${action && html`<button type="button" disabled=${!rows || busy || outdated} onClick=${this.check}>Check</button>
             <button class="danger" disabled=${!!blocked}>${inStages ? 'Begin the rollout' : VERBS[action]}</button>`}
         </footer>

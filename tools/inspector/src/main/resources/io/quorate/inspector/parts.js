@@ -20,7 +20,15 @@ const visibleProps = (props) =>
 
 export const html = htm.bind((type, props, ...children) => h(type, visibleProps(props), ...visible(children)));
 
+/** Returns a name in a form that a keyboard can type: white space other than the plain space is an escape too. */
+export const spelled = (name) => visible(name).replace(/[^\S ]/g, escapeUnit);
+
+/** Returns the confirmation for the server, which accepts the name as the dialog has spelled it. */
+export const confirmation = (typed, name) => (typed === spelled(name) ? name : typed);
+
 // ---- requests with the token
+
+export const ON_ITS_WAY = 'The request is on its way, and cannot be taken back.';
 
 export const token = () => sessionStorage.getItem('token');
 
@@ -31,7 +39,7 @@ export async function post(path, order) {
     const headers = { 'X-Quorate-Token': token(), 'Content-Type': 'application/json' };
     answer = await (await fetch(path, { method: 'POST', headers, body: JSON.stringify(order) })).json();
   } catch (e) {
-    throw new Error('The inspector does not answer');
+    throw new Error('The inspector does not answer' + (path === 'api/act' ? '. The action may have happened, so check before you repeat it.' : ''));
   }
   if (answer.error) throw new Error(answer.error);
   return answer;
