@@ -14,9 +14,10 @@ import java.util.function.Predicate;
  * workers.onChange(change -> System.out.println(change.after().members()));
  * }</pre>
  *
- * <p>A watcher begins to read in the background when it is created. It continues until it is closed, even if the
- * client's session expires. Each state that the watcher reports really existed in the backend. The watcher may skip
- * intermediate states, but the latest state always arrives.
+ * <p>A watcher begins to read in the background when it is created. Its first state from the backend includes each
+ * write that was confirmed before that, unless a {@code GuardedBackend} is open. It continues until it is closed, even
+ * if the client's session expires. Each state that the watcher reports really existed in the backend. The watcher may
+ * skip intermediate states, but the latest state always arrives.
  *
  * <p>While the backend is unreachable, the watcher keeps its last state. {@link #age()} says for how long that state
  * may have been out of date. A watcher is thread-safe.

@@ -63,6 +63,7 @@ public final class PersistentTicket {
     private @Nullable CompletableFuture<List<Ticket>> request;
 
     private final CompletableFuture<Void> gone = new CompletableFuture<>();
+    private final CompletableFuture<Void> firstAttempt = new CompletableFuture<>();
     private Subscription watch = () -> {};
     private volatile @Nullable Ticket ticket;
 
@@ -121,6 +122,11 @@ public final class PersistentTicket {
         sessions.connect();
     }
 
+    /** Completes on the serial executor when the first request for a ticket has succeeded or failed. */
+    public CompletableFuture<Void> afterFirstAttempt() {
+        return firstAttempt.copy();
+    }
+
     private void enqueue(Session on) {
         Bytes sent = value;
         CompletableFuture<List<Ticket>> sentRequest;
@@ -148,6 +154,7 @@ public final class PersistentTicket {
         session = on;
         ticket = got;
         written = sent;
+        firstAttempt.complete(null);
         try {
             watch = on.watch(got.key(), Watch.Scope.ENTRY, new Presence(got));
         } catch (QuorateException e) {
@@ -274,6 +281,7 @@ public final class PersistentTicket {
     }
 
     private void warn(QuorateException failure) {
+        firstAttempt.complete(null);
         if (sessions.lastFailure().isEmpty() && !sessions.isClosed()) {
             log.warn("{} could not join, and keeps trying: {}", what, failure.getMessage());
         }

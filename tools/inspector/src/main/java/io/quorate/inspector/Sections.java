@@ -422,6 +422,13 @@ final class Sections {
         }
 
         @Override
+        void summary(Map<String, Object> answer) {
+            int atLimit = BreakerSnapshot.instancesAtLimit(all().values()).size();
+            answer.put("instancesAtLimit", atLimit);
+            answer.put("maxReported", BreakerSnapshot.MAX_REPORTED);
+        }
+
+        @Override
         Optional<String> problem(BreakerSnapshot breaker) {
             return breaker.overrideAt(Instant.now())
                     .map(override -> "overridden: " + override.reason())

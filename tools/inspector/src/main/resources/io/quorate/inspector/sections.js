@@ -218,6 +218,11 @@ function GroupDetails({ item }) {
     </ul>`;
 }
 
+function BreakerLimit({ answer }) {
+  return answer.instancesAtLimit > 0 && html`<p class="note">This list may be incomplete. An instance reports at most
+    ${' ' + number(answer.maxReported)} open breakers, and ${plural(answer.instancesAtLimit, 'instance has', 'instances have')} reached that limit.</p>`;
+}
+
 function BreakerDetails({ item, act }) {
   const { name, override } = item;
   const button = (action, title, text) => html`<button onClick=${() => act({ action, name, title, text })}>${title}</button> `;
@@ -230,7 +235,7 @@ function BreakerDetails({ item, act }) {
       ${button('disable', 'Let all calls pass', 'All instances let calls pass for an hour, or until the override ends.')}
       ${override && button('clear', 'End the override', 'The breaker decides by itself again.')}</p>`}
     <h3>Open instances</h3>
-    ${item.instances.length === 0 && html`<p class="soft">None. Closed breakers report nothing, so check the name before you act.</p>`}
+    ${item.instances.length === 0 && html`<p class="soft">None is known. Closed breakers report nothing, and an instance reports only a limited number of open ones. Check the name before you act.</p>`}
     <ul class="plain">${item.instances.map((each, index) => html`<li key=${index}><strong>${each}</strong></li>`)}</ul>`;
 }
 
@@ -330,7 +335,7 @@ export const SECTIONS = {
   },
   CIRCUIT_BREAKER: {
     group: 'Settings', title: 'Circuit breakers', about: 'Why calls are rejected', urgent: 'Problems first',
-    heads: ['Name', 'State', ''], Row: BreakerRow, Details: BreakerDetails,
+    heads: ['Name', 'State', ''], Summary: BreakerLimit, Row: BreakerRow, Details: BreakerDetails,
     measure: { label: 'Open instances', value: (row) => row.open, text: number, tone: 'bad' },
     empty: 'No breaker is open. To override a closed one, search for its exact name.',
     unlisted: (name) => ({ name, open: 0, instances: [] }),

@@ -6,6 +6,7 @@ import io.quorate.QuorateException;
 import io.quorate.SessionClosedException;
 import io.quorate.Subscription;
 import io.quorate.TimeoutExceededException;
+import io.quorate.breaker.BreakerSnapshot;
 import io.quorate.breaker.internal.circuit.CallbackLock;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.recipe.ClientResources;
@@ -58,7 +59,7 @@ final class BreakerWatch {
     private static final Duration WAIT_WITHOUT_CONNECTION = Duration.ofSeconds(1);
 
     /** The most open breakers that one client shares, so that they cannot exhaust the limits that its locks need. */
-    private static final int MAX_PLACES = 200;
+    private static final int MAX_PLACES = BreakerSnapshot.MAX_REPORTED;
 
     private final RecipeContext context;
     private final Ticker ticker;

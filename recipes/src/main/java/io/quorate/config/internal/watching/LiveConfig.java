@@ -81,6 +81,12 @@ public final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> impl
     private Subscription sessionState = () -> {};
     private boolean hasFallenBack;
 
+    /** Whether the first request for the status is under way. Until it ends, publishers may overlook this watcher. */
+    private boolean isRegistering;
+
+    /** Loads the newest tree that has arrived while {@link #isRegistering}. */
+    private Runnable afterRegistration = () -> {};
+
     /** The answer of {@link #current()} until the first snapshot. */
     private volatile Optional<ConfigSnapshot<T>> defaults = Optional.empty();
 
@@ -184,8 +190,17 @@ public final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> impl
         if (lastGoodFile.isPresent()) {
             runUnlessClosed(() -> fallback.set(settings.fallbackDelay(), this::fallBack));
         }
-        status.ifPresent(StatusReporter::start);
+        isRegistering = status.isPresent();
+        status.ifPresent(reporter -> reporter.start().thenRunAsync(this::endRegistration, serialExecutor()));
         super.onStart();
+    }
+
+    private void endRegistration() {
+        isRegistering = false;
+        if (!isClosed()) {
+            afterRegistration.run();
+        }
+        afterRegistration = () -> {};
     }
 
     @Override
@@ -239,7 +254,13 @@ public final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> impl
     @Override
     protected @Nullable ConfigSnapshot<T> apply(WatchBatch batch) {
         ConfigTree tree = new ConfigTree(settings.keys().root(), entries.apply(batch));
-        loader.follow(requireNonNull(store), tree);
+        ConfigStore source = requireNonNull(store);
+        if (isRegistering) {
+            // The first decision ends watchConfig, and a publish after that must be checked by this watcher.
+            afterRegistration = () -> loader.follow(source, tree);
+        } else {
+            loader.follow(source, tree);
+        }
         status.ifPresent(reporter -> reporter.check(requireNonNull(store), tree));
         status.ifPresent(reporter -> reporter.answerRollout(tree));
         // The revisions must first be read and validated. Decisions publishes the snapshot later.

@@ -102,10 +102,15 @@ final class StatusReporter {
         candidates.add(this::checkNew);
     }
 
-    /** Takes the ticket. Publishers ask this instance from then on, also before its first snapshot. */
-    void start() {
+    /**
+     * Takes the ticket. Publishers ask this instance from then on, also before its first snapshot.
+     *
+     * @return completes when the first attempt to take it has succeeded or failed
+     */
+    CompletableFuture<Void> start() {
         ticket.join();
         requests.ifPresent(RequestHistory::start);
+        return ticket.afterFirstAttempt();
     }
 
     /** Notes that the watcher is about to run another snapshot. */

@@ -2,19 +2,29 @@ package io.quorate.recipes.testing;
 
 import static io.quorate.recipes.testing.HandleTable.NAME;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.quorate.Bytes;
+import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.Watcher;
+import io.quorate.config.ConfigUpdate;
+import io.quorate.config.ConfigWatcher;
 import io.quorate.discovery.ServiceBalancer;
 import io.quorate.discovery.ServiceRegistration;
 import io.quorate.group.Membership;
 import io.quorate.recipes.testing.FirstStateTable.Row;
 import io.quorate.recipes.testing.Handle.Setup;
+import io.quorate.recipes.testing.SampleCalls.Limits;
+import io.quorate.spi.Backend;
+import io.quorate.spi.Read;
+import io.quorate.spi.Session;
+import io.quorate.testing.AlteredBackend;
 import io.quorate.testing.RecipeContract;
 import java.lang.reflect.Modifier;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,6 +82,33 @@ public abstract class FirstStateContract extends RecipeContract {
         FirstStateTable.override(setup);
 
         assertThat(setup.client().circuitBreaker(NAME).tryAcquirePermission()).isEmpty();
+    }
+
+    @Test
+    final void publishAfterWatchConfigIsChecked() throws InterruptedException {
+        Quorate instance = open(withSlowTickets(), options("instance"));
+        Quorate operator = open("operator");
+        ConfigUpdate invalid = ConfigUpdate.create().set("limit", "no number");
+
+        try (ConfigWatcher<Limits> watcher = instance.watchConfig(NAME, Limits.class)) {
+            assertThatThrownBy(() -> await(operator.configPublisher(NAME).publishAsync(invalid)))
+                    .hasMessageContaining("limit");
+            assertThat(watcher.rejection()).isEmpty();
+        }
+    }
+
+    /** Returns a backend on which a ticket takes many round trips, as it may if its queue does not exist yet. */
+    private Backend withSlowTickets() {
+        return AlteredBackend.intercepting(fixture().backend(), (target, method, arguments, call) -> {
+            if (!method.equals("enqueueAll") || !(target instanceof Session session)) {
+                return call.get();
+            }
+            CompletableFuture<?> delay = CompletableFuture.completedFuture(true);
+            for (int i = 0; i < 20; i++) {
+                delay = delay.thenCompose(done -> session.get(Key.of(NAME), Read.LATEST));
+            }
+            return delay.thenCompose(done -> (CompletableFuture<?>) call.get());
+        });
     }
 
     @Test
