@@ -3,10 +3,12 @@ package io.quorate.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.Bytes;
 import io.quorate.CommitResult;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.SessionId;
+import io.quorate.breaker.CircuitBreaker;
 import io.quorate.lease.LockLease;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
@@ -84,6 +86,24 @@ final class FailoverTest extends ServerTest {
         assertThat(await(overlaps)).isFalse();
         assertThat(await(next).token()).isGreaterThan(lost.token());
         assertThat(await(backend.describe()).available()).isTrue();
+    }
+
+    @Test
+    void watchersStartAheadOfAWriteThatIsHeldBack() throws Exception {
+        // The pause after the failover is as long as this timeout, so it outlasts the wait below.
+        client("patient", backend(server.dataSource()), Duration.ofMinutes(1)).close();
+        failOverTo(laggingStandby());
+        Quorate client = client("successor", backend(through(address)), TIMEOUT);
+
+        // On the event loop, so that no reply arrives between the three calls.
+        CompletableFuture<CompletableFuture<Void>> started = new CompletableFuture<>();
+        await(client.context().session()).eventLoop().execute(() -> {
+            started.complete(CompletableFuture.allOf(
+                    client.watchGroup("workers").awaitAsync(group -> true), CircuitBreaker.connectAsync(client)));
+            var unused = client.joinGroup("workers", Bytes.EMPTY);
+        });
+
+        await(await(started));
     }
 
     @Test

@@ -36,8 +36,9 @@ import org.slf4j.Logger;
  * The public methods are safe for use by many threads. Unless they say otherwise, the hooks of a subclass run on the
  * serial executor.
  *
- * <p>A linearizable read precedes the watch, so the first batch includes each write that was confirmed before the
- * start. If an open {@code GuardedBackend} refuses that read, the watcher starts with the state that its server has.
+ * <p>The first batch includes each write that was confirmed before the start. If the server may lag, a linearizable
+ * read precedes the watch for that purpose. If an open {@code GuardedBackend} refuses that read, the watcher starts
+ * with the state that its server has.
  *
  * @param <T> the state; immutable
  */

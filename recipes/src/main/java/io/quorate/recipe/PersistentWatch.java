@@ -127,7 +127,8 @@ public final class PersistentWatch {
 
     private void connected(Session session) {
         listener.onSession(session);
-        if (!needsLatest && !prefersLatest) {
+        // Without the read, the watch stays ahead of later writes, which the backend may hold back after a failover.
+        if (!needsLatest && (!prefersLatest || session.startsWatchesAtLatest())) {
             watch(session);
             return;
         }

@@ -64,6 +64,11 @@ public abstract class ForwardingSession implements Session {
     }
 
     @Override
+    public boolean startsWatchesAtLatest() {
+        return session.startsWatchesAtLatest();
+    }
+
+    @Override
     public <T> Optional<T> unwrap(Class<T> type) {
         return session.unwrap(type);
     }

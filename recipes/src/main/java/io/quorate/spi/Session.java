@@ -87,6 +87,14 @@ public interface Session extends AutoCloseable {
     Subscription onState(Consumer<SessionState> listener);
 
     /**
+     * Returns whether the first batch of each watch is as new as a {@link Read#LATEST} read; false by default. If so, a
+     * watcher skips the read with which it otherwise lets its server catch up.
+     */
+    default boolean startsWatchesAtLatest() {
+        return false;
+    }
+
+    /**
      * Returns the backend's own session, or another object behind it, if it has the given type. It lets a backend's
      * module offer more than this interface, also through sessions that wrap this one.
      */

@@ -167,6 +167,12 @@ final class ExchangeSession implements Session {
     }
 
     @Override
+    public boolean startsWatchesAtLatest() {
+        // A watch is loaded with the same read as get() uses.
+        return true;
+    }
+
+    @Override
     public <T> Optional<T> unwrap(Class<T> type) {
         return connection.unwrap(type).or(() -> Session.super.unwrap(type));
     }

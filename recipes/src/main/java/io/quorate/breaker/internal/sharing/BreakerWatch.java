@@ -195,6 +195,10 @@ final class BreakerWatch {
 
     /** A member that lags behind may not know an override yet. If the read fails, its state is better than none. */
     private void catchUpAndWatch(Session source) {
+        if (source.startsWatchesAtLatest()) {
+            watchAgain(source);
+            return;
+        }
         isCatchingUp = true;
         UserCode.stage(() -> source.get(RecipeRoots.BREAKERS, Read.LATEST))
                 .whenComplete((entry, failure) -> lock.run(() -> {

@@ -38,6 +38,9 @@ final class LaggingFollower implements AlteredBackend.Interceptor {
         if (!isBehind || !(target instanceof Session session)) {
             return call.get();
         }
+        if (method.equals("startsWatchesAtLatest")) {
+            return false;
+        }
         if (method.equals("watch")) {
             WatchListener listener = (WatchListener) requireNonNull(arguments.get(2));
             return session.watch(
