@@ -98,9 +98,9 @@ final class CachedQuery<T> {
     }
 
     /** Returns the age as {@link #age()} does, for a question that is overdue after the given time. */
-    synchronized Duration age(Duration patience) {
+    synchronized Duration age(Duration timeout) {
         long now = System.nanoTime();
-        boolean isOverdue = latest != null && !latest.isDone() && now - asked > patience.toNanos();
+        boolean isOverdue = latest != null && !latest.isDone() && now - asked > timeout.toNanos();
         return isFailing || isOverdue ? Duration.ofNanos(now - answered) : Duration.ZERO;
     }
 
