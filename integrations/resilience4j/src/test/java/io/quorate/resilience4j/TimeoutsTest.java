@@ -23,6 +23,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -234,6 +235,10 @@ final class TimeoutsTest {
     }
 
     private static int hangInChannel() throws IOException {
+        // JDK 17 looks for a blocked channel before it sets the status, so a read that begins in between never ends.
+        while (!Thread.currentThread().isInterrupted()) {
+            LockSupport.park();
+        }
         Pipe pipe = Pipe.open();
         try (Pipe.SourceChannel source = pipe.source()) {
             return source.read(ByteBuffer.allocate(1));
