@@ -10,6 +10,7 @@ import io.quorate.internal.Printable;
 import io.quorate.spi.kit.Bounds;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -57,7 +58,7 @@ public final class ConfigUpdate {
 
     /** Returns an empty, immutable update, on which to chain {@link #set(String, String) set} or {@link #remove}. */
     public static ConfigUpdate create() {
-        return new ConfigUpdate(new UpdateParts());
+        return new ConfigUpdate(new UpdateParts(new KeyChanges()));
     }
 
     /**
@@ -69,8 +70,7 @@ public final class ConfigUpdate {
      * running.
      */
     public static ConfigUpdate replaceAll(ConfigEntries entries) {
-        return basedOn(Base.NOTHING, 0)
-                .with(next -> entries.asMap().forEach((key, value) -> next.changes.put(key, Optional.of(value))));
+        return basedOn(Base.NOTHING, 0).withAll(entries.asMap());
     }
 
     /**
@@ -116,7 +116,8 @@ public final class ConfigUpdate {
 
     /** Returns a copy of this update that also sets the given key. */
     public ConfigUpdate set(String key, Bytes value) {
-        return with(key, Optional.of(value));
+        Optional<Bytes> present = Optional.of(value);
+        return withKeys(1, keys -> keys.change(key, present));
     }
 
     /** Returns a copy of this update that also sets the given key. The value is stored as UTF-8. */
@@ -129,8 +130,9 @@ public final class ConfigUpdate {
      * order mark at the start of a key is ignored.
      */
     public ConfigUpdate setAll(Map<String, String> values) {
-        return with(next -> PlainText.properties(values)
-                .forEach((key, value) -> next.changes.put(key, Optional.of(Bytes.utf8(value)))));
+        Map<String, Bytes> encoded = new LinkedHashMap<>();
+        PlainText.properties(values).forEach((key, value) -> encoded.put(key, Bytes.utf8(value)));
+        return withAll(encoded);
     }
 
     /**
@@ -138,7 +140,7 @@ public final class ConfigUpdate {
      * fails with {@link InvalidConfigException}.
      */
     public ConfigUpdate remove(String key) {
-        return parts.sets(key) ? removeIfPresent(key) : with(key, Optional.empty());
+        return withKeys(1, keys -> keys.remove(key, false));
     }
 
     /**
@@ -146,7 +148,8 @@ public final class ConfigUpdate {
      * key exists only in another spelling, such as {@code max-size} for {@code maxSize}.
      */
     public ConfigUpdate removeIfPresent(String key) {
-        return with(key, Optional.empty()).with(next -> next.mayBeMissing.add(key));
+        requireNonNull(key, "key");
+        return withKeys(1, keys -> keys.remove(key, true));
     }
 
     /**
@@ -188,7 +191,8 @@ public final class ConfigUpdate {
      * @param key a key, or a slash-separated path within a document. All keys nested below it are allowed too
      */
     public ConfigUpdate forLaterRelease(String key) {
-        return with(next -> next.laterKeys.add(requireNonNull(key, "key")));
+        requireNonNull(key, "key");
+        return withKeys(1, keys -> keys.later.add(key));
     }
 
     /**
@@ -271,12 +275,14 @@ public final class ConfigUpdate {
         return parts;
     }
 
-    private ConfigUpdate with(String key, Optional<Bytes> value) {
-        return with(next -> {
-            // The changes apply in the order of the calls.
-            next.changes.remove(key);
-            next.changes.put(key, value);
-        });
+    /** The map must never change. */
+    private ConfigUpdate withAll(Map<String, Bytes> values) {
+        return withKeys(
+                values.size(), keys -> values.forEach((key, value) -> keys.changes.put(key, Optional.of(value))));
+    }
+
+    private ConfigUpdate withKeys(int count, Consumer<KeyChanges.Keys> change) {
+        return with(next -> next.keyChanges = next.keyChanges.then(count, change));
     }
 
     private ConfigUpdate with(Consumer<UpdateParts> change) {

@@ -6,15 +6,16 @@ import io.quorate.internal.KeySpelling;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /**
  * The parts of a {@link ConfigUpdate}, for publishers and tools. They change only before an update receives them, so
@@ -41,8 +42,7 @@ public final class UpdateParts {
         CANARY
     }
 
-    Map<String, Optional<Bytes>> changes = new LinkedHashMap<>();
-    Set<String> mayBeMissing = new TreeSet<>();
+    KeyChanges keyChanges;
     Base base = Base.PUBLISHED;
     long baseRevision;
     OptionalLong expectedRevision = OptionalLong.empty();
@@ -51,12 +51,13 @@ public final class UpdateParts {
     boolean isForced;
     boolean requiresAnswer;
     Optional<Duration> checkTimeout = Optional.empty();
-    Set<String> laterKeys = new TreeSet<>();
     List<String> canaryNames = List.of();
     Optional<RolloutPlan.Stage> canarySize = Optional.empty();
     OptionalInt historyLimit = OptionalInt.empty();
 
-    UpdateParts() {}
+    UpdateParts(KeyChanges keyChanges) {
+        this.keyChanges = keyChanges;
+    }
 
     /** Returns the parts of an update. */
     public static UpdateParts of(ConfigUpdate update) {
@@ -64,9 +65,7 @@ public final class UpdateParts {
     }
 
     UpdateParts copy() {
-        UpdateParts copy = new UpdateParts();
-        copy.changes.putAll(changes);
-        copy.mayBeMissing.addAll(mayBeMissing);
+        UpdateParts copy = new UpdateParts(keyChanges);
         copy.base = base;
         copy.baseRevision = baseRevision;
         copy.expectedRevision = expectedRevision;
@@ -75,7 +74,6 @@ public final class UpdateParts {
         copy.isForced = isForced;
         copy.requiresAnswer = requiresAnswer;
         copy.checkTimeout = checkTimeout;
-        copy.laterKeys.addAll(laterKeys);
         copy.canaryNames = canaryNames;
         copy.canarySize = canarySize;
         copy.historyLimit = historyLimit;
@@ -84,7 +82,7 @@ public final class UpdateParts {
 
     /** Returns the keys to set, each with its value, and the keys to remove, each with none. */
     public Map<String, Optional<Bytes>> changes() {
-        return Collections.unmodifiableMap(changes);
+        return Collections.unmodifiableMap(keyChanges.keys().changes);
     }
 
     /** Returns the revision that must be current; empty for any. */
@@ -129,7 +127,7 @@ public final class UpdateParts {
 
     /** Returns the keys of {@link ConfigUpdate#forLaterRelease}. */
     public Set<String> laterKeys() {
-        return Collections.unmodifiableSet(laterKeys);
+        return Collections.unmodifiableSet(keyChanges.keys().later);
     }
 
     /** Returns the names of {@link ConfigUpdate#asCanaryFor}. */
@@ -157,35 +155,40 @@ public final class UpdateParts {
         Map<String, Bytes> result = base == Base.NOTHING ? new TreeMap<>() : new TreeMap<>(current.asMap());
         Map<List<String>, String> spellings = new HashMap<>();
         result.keySet().forEach(key -> spellings.put(KeySpelling.segments(key), key));
-        changes.forEach((key, value) -> {
+        KeyChanges.Keys keys = keyChanges.keys();
+        // Has each key that the result has had. Only a removal needs it.
+        Map<List<String>, SortedSet<String>> alike = new HashMap<>();
+        Consumer<String> note = keys.changes.containsValue(Optional.<Bytes>empty())
+                ? key -> alike.computeIfAbsent(KeySpelling.relaxedPath(key), path -> new TreeSet<>())
+                        .add(key)
+                : key -> {};
+        result.keySet().forEach(note);
+        keys.changes.forEach((key, value) -> {
             List<String> path = KeySpelling.segments(key);
             // The keys of a whole configuration stay exactly as they are given.
             boolean isExact = result.containsKey(key) || (base == Base.NOTHING && value.isPresent());
             String stored = isExact ? key : spellings.getOrDefault(path, key);
-            if (!stored.equals(key) && base != Base.NOTHING && sets(stored)) {
+            if (!stored.equals(key) && base != Base.NOTHING && keys.sets(stored)) {
                 throw new InvalidConfigException("'" + stored + "' and '" + key + "' are one key; change it once");
             }
             boolean existed = result.remove(stored) != null;
             if (value.isPresent()) {
                 result.put(key, value.get());
                 spellings.put(path, key);
+                note.accept(key);
             } else if (!existed) {
-                refuseRemoval(key, result.keySet());
+                refuseRemoval(
+                        key,
+                        alike.getOrDefault(KeySpelling.relaxedPath(key), Collections.emptySortedSet()).stream()
+                                .filter(result::containsKey)
+                                .findFirst());
             }
         });
         return ConfigEntries.of(result);
     }
 
-    boolean sets(String key) {
-        return changes.getOrDefault(key, Optional.empty()).isPresent();
-    }
-
-    private void refuseRemoval(String key, Set<String> keys) {
-        List<String> path = KeySpelling.relaxedPath(key);
-        Optional<String> alike = keys.stream()
-                .filter(other -> KeySpelling.relaxedPath(other).equals(path))
-                .findFirst();
-        if (alike.isPresent() || !mayBeMissing.contains(key)) {
+    private void refuseRemoval(String key, Optional<String> alike) {
+        if (alike.isPresent() || !keyChanges.keys().mayBeMissing.contains(key)) {
             throw new InvalidConfigException("there is no key '" + key + "' to remove"
                     + alike.map(other -> "; if you mean '" + other + "', spell it so")
                             .orElse(""));
