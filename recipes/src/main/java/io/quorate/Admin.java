@@ -245,8 +245,9 @@ public final class Admin implements RecipeHost {
     }
 
     /**
-     * Lists the open sessions of all clients with the entries that they own. It reads all entries of the namespace. On
-     * ZooKeeper, a session without entries is missing, and timeouts are not known.
+     * Lists the open sessions of all clients with the entries that they own. It reads the entries of the namespace,
+     * except for lasting data such as atomic values and the revisions of configurations. On ZooKeeper, a session
+     * without entries is missing, and timeouts are not known.
      */
     public List<OpenSession> sessions() throws InterruptedException {
         return context.awaitForever(requests::sessions);

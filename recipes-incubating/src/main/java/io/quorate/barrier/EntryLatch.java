@@ -18,7 +18,6 @@ import io.quorate.recipe.Failures;
 import io.quorate.recipe.Projection;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeKeys;
-import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import java.time.Duration;
@@ -174,7 +173,7 @@ final class EntryLatch implements DistributedCountDownLatch {
     }
 
     private CompletableFuture<SortedSet<String>> reading() {
-        return context.call(session -> session.list(root, Listing.Content.KEYS, Read.LATEST))
+        return context.call(session -> RecipeKeys.list(session, root, Read.LATEST))
                 .thenApply(listing -> partsOf(listing.keys()));
     }
 
@@ -209,7 +208,7 @@ final class EntryLatch implements DistributedCountDownLatch {
      * @param refusals the number of commits so far that found children which the listing did not show
      */
     private CompletableFuture<Void> reset(Session session, int refusals) {
-        return session.list(root, Listing.Content.KEYS, Read.LATEST).thenCompose(listing -> {
+        return RecipeKeys.list(session, root, Read.LATEST).thenCompose(listing -> {
             if (!listing.parentExists()) {
                 return CompletableFuture.completedFuture(null);
             }

@@ -209,9 +209,11 @@ final class TaskTaker extends Recipe {
             request.fail(new TimeoutExceededException("taking a task", Duration.ZERO, "there was none"));
         } else if (request.mode() == Mode.UNCHECKED) {
             request.setMode(Mode.CHECKING);
-            // The listing is not needed. Its reply only proves that the board has all earlier tasks.
+            // The listing is not needed. Its reply only proves that the board has all earlier tasks. On ZooKeeper,
+            // KEYS would transfer the delayed tasks, but it takes one round trip less if there are only tickets.
+            Listing.Content content = board.hasDelays() ? Listing.Content.NAMES : Listing.Content.KEYS;
             then(
-                    by.session().list(store.keys().open(), Listing.Content.KEYS, Read.SYNCED),
+                    by.session().list(store.keys().open(), content, Read.SYNCED),
                     listing -> {
                         request.setMode(Mode.CHECKED);
                         serve();

@@ -129,12 +129,13 @@ public final class AuditLog {
     /** Begins to delete the oldest records, and returns the key of the next one. The future never fails. */
     CompletableFuture<Key> makeRoom(Session session) {
         return CompletableFuture.completedFuture(parent())
-                .thenCompose(parent -> session.list(parent, Listing.Content.KEYS, Read.SYNCED))
+                .thenCompose(parent -> session.list(parent, Listing.Content.NAMES, Read.SYNCED))
                 .thenApply(Listing::keys)
                 .exceptionally(failure -> List.of())
                 .thenApply(keys -> {
                     List<Key> oldest = keys.stream()
-                            .sorted(Comparator.comparingLong(AuditLog::numberOf))
+                            .sorted(Comparator.comparingLong(AuditLog::numberOf)
+                                    .thenComparing(Comparator.naturalOrder()))
                             .limit(Math.max(0, keys.size() - MAX_RECORDS + 1))
                             .toList();
                     delete(session, oldest, session.capabilities().maxCommitSize());

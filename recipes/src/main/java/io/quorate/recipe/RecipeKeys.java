@@ -2,12 +2,15 @@ package io.quorate.recipe;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.BackendUnavailableException;
 import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.CommitFailedException.Reason;
 import io.quorate.ForAuthors;
 import io.quorate.InvalidKeyException;
 import io.quorate.Key;
+import io.quorate.spi.Listing;
+import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.TicketName;
 import java.util.ArrayList;
@@ -169,6 +172,19 @@ public final class RecipeKeys {
         String last = segment.endsWith("~") ? segment.substring(0, segment.length() - 1) : segment;
         String plain = last.endsWith("~1") ? last.substring(0, last.length() - 2) : last;
         return plain.replace("~0", "~");
+    }
+
+    /**
+     * Lists the keys below a parent without their values, in any order. If the backend refuses a listing of
+     * {@link Listing.Content#NAMES} as too large, this method asks for {@link Listing.Content#KEYS}, which has no
+     * limit. Use it where the number of children depends on the user's data.
+     */
+    public static CompletableFuture<Listing> list(Session session, Key parent, Read mode) {
+        return session.list(parent, Listing.Content.NAMES, mode)
+                .exceptionallyCompose(failure -> Failures.cause(failure) instanceof BackendUnavailableException refusal
+                                && refusal.reason() == BackendUnavailableException.Reason.OVERLOADED
+                        ? session.list(parent, Listing.Content.KEYS, mode)
+                        : CompletableFuture.failedFuture(failure));
     }
 
     /**

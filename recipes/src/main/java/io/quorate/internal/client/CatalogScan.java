@@ -1,6 +1,8 @@
 package io.quorate.internal.client;
 
+import io.quorate.AccessDeniedException;
 import io.quorate.Key;
+import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeKeys;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
@@ -66,20 +68,30 @@ final class CatalogScan<K> {
         if (branches.isEmpty()) {
             return CompletableFuture.completedFuture(catalog.apply(names, isComplete));
         }
-        List<CompletableFuture<Listing>> listings = branches.stream()
-                .map(branch -> session.list(branch.key(), Listing.Content.KEYS, Read.SYNCED))
-                .toList();
+        List<CompletableFuture<List<Key>>> listings =
+                branches.stream().map(this::children).toList();
         return CompletableFuture.allOf(listings.toArray(CompletableFuture<?>[]::new))
                 .thenCompose(done -> {
                     for (int i = 0; i < branches.size(); i++) {
-                        add(branches.get(i), Blocking.join(listings.get(i)).keys());
+                        add(branches.get(i), Blocking.join(listings.get(i)));
                     }
                     return run(catalog);
                 });
     }
 
+    /** A listing of names also shows keys that this client may not read. Such a branch counts as empty. */
+    private CompletableFuture<List<Key>> children(Branch<K> branch) {
+        return RecipeKeys.list(session, branch.key(), Read.SYNCED)
+                .thenApply(Listing::keys)
+                .exceptionallyCompose(failure -> Failures.cause(failure) instanceof AccessDeniedException
+                                && !branch.key().equals(branch.root())
+                        ? CompletableFuture.completedFuture(List.of())
+                        : CompletableFuture.failedFuture(failure));
+    }
+
     private void add(Branch<K> branch, List<Key> children) {
-        for (Key child : children) {
+        // Sorted, so that each scan finds the same names if it reaches the limit.
+        for (Key child : new TreeSet<>(children)) {
             if (keys.merge(branch.kind(), 1, Integer::sum) > limit) {
                 isComplete = false;
                 return;

@@ -6,7 +6,6 @@ import io.quorate.Key;
 import io.quorate.SessionId;
 import io.quorate.lease.TicketNote;
 import io.quorate.spi.OpenSession;
-import io.quorate.spi.Snapshot;
 import io.quorate.spi.TicketName;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -16,18 +15,18 @@ import java.util.Optional;
 
 /**
  * Builds the list of sessions that operators see. It merges the sessions that the backend reports with the owners of
- * the entries in a snapshot. A ticket (an entry in a lock queue) also supplies the owner name of its client.
+ * the given entries. A ticket (an entry in a lock queue) also supplies the owner name of its client.
  */
 final class SessionListing {
 
     private SessionListing() {}
 
     /** Returns the known sessions with their entries, followed by other owners of entries. */
-    static List<OpenSession> of(List<OpenSession> known, Snapshot snapshot) {
+    static List<OpenSession> of(List<OpenSession> known, List<Entry> owned) {
         Map<SessionId, OpenSession> sessions = new LinkedHashMap<>();
         known.forEach(session -> sessions.put(session.id(), session));
         Map<SessionId, List<Key>> entries = new LinkedHashMap<>();
-        for (Entry entry : snapshot.entries()) {
+        for (Entry entry : owned) {
             SessionId id = entry.owner();
             if (id != null) {
                 entries.computeIfAbsent(id, owner -> new ArrayList<>()).add(entry.key());

@@ -3,7 +3,6 @@ package io.quorate.internal.client;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.BackendUnavailableException;
-import io.quorate.Key;
 import io.quorate.QuorateException;
 import io.quorate.SessionClosedException;
 import io.quorate.SessionExpiredException;
@@ -234,11 +233,11 @@ final class SessionSource {
         return backend.describe();
     }
 
-    /** Lists the open sessions of all clients. It reads all entries. */
+    /** Lists the open sessions of all clients, with their entries. */
     CompletableFuture<List<OpenSession>> allSessions() {
-        // The snapshot waits until the backend can answer, which then knows its sessions.
-        return call(session -> session.snapshot(Key.ROOT)
-                .thenCompose(snapshot -> backend.sessions().thenApply(known -> SessionListing.of(known, snapshot))));
+        // The read waits until the backend can answer, which then knows its sessions.
+        return call(session -> OwnedEntries.read(session)
+                .thenCompose(owned -> backend.sessions().thenApply(known -> SessionListing.of(known, owned))));
     }
 
     /** Ends the session of any client. */

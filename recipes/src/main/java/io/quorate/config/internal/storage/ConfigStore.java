@@ -22,6 +22,7 @@ import io.quorate.spi.Session;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -118,10 +119,12 @@ public record ConfigStore(RecipeContext context, Session session, String name, C
                 .thenApply(listing -> InstanceEntry.parseAll(listing.entries()));
     }
 
+    /** Lists the keys of the stored revisions, the oldest first. It reads none of their values. */
     public CompletableFuture<List<Key>> revisionKeys() {
-        return session.list(keys.revisions(), Listing.Content.KEYS, Read.LATEST)
+        return session.list(keys.revisions(), Listing.Content.NAMES, Read.LATEST)
                 .thenApply(listing -> listing.keys().stream()
                         .filter(key -> ConfigKeys.numberOf(key) > 0)
+                        .sorted(Comparator.comparingLong(ConfigKeys::numberOf))
                         .toList());
     }
 

@@ -51,7 +51,7 @@ record HeldName(String command, String name) {
                 .await(
                         "listing " + parent,
                         () -> quorate.context()
-                                .call(session -> session.list(parent, Listing.Content.KEYS, Read.LATEST)))
+                                .call(session -> session.list(parent, Listing.Content.NAMES, Read.LATEST)))
                 .keys();
     }
 }

@@ -37,7 +37,7 @@ public final class TaskCommand extends Subcommand.Group {
     @Command(description = "Lists the tasks of a queue without their payloads, first those that were set aside.")
     int show(@Parameters(paramLabel = "QUEUE", description = QUEUE) String name) throws InterruptedException {
         try (Quorate quorate = parent.open()) {
-            TaskQueue.View view = existing(quorate, name).view();
+            TaskQueue.View view = existing(quorate, TaskQueue.builder(name).build(quorate));
             List<Map<String, Object>> rows = new ArrayList<>();
             view.setAside().forEach(task -> rows.add(row(task, "set-aside")));
             view.taken().forEach(task -> rows.add(row(task, "taken")));
@@ -53,8 +53,8 @@ public final class TaskCommand extends Subcommand.Group {
             @Parameters(paramLabel = "TASK", description = TASK) String id)
             throws InterruptedException {
         try (Quorate quorate = parent.openForChange()) {
-            TaskQueue queue = existing(quorate, name);
-            Task task = setAside(queue, id);
+            TaskQueue queue = TaskQueue.builder(name).build(quorate);
+            Task task = setAside(quorate, queue, id);
             parent.notices().changing("task", "show", name);
             if (!queue.putBack(task)) {
                 throw notSetAside(queue, id);
@@ -72,8 +72,8 @@ public final class TaskCommand extends Subcommand.Group {
             @Mixin SavedCopy copy)
             throws InterruptedException, IOException {
         try (Quorate quorate = parent.openForChange()) {
-            TaskQueue queue = existing(quorate, name);
-            Task task = setAside(queue, id);
+            TaskQueue queue = TaskQueue.builder(name).build(quorate);
+            Task task = setAside(quorate, queue, id);
             parent.notices()
                     .say("saved the payload in " + copy.write(task.payload().toByteArray()));
             parent.notices().changing("task", "show", name);
@@ -86,17 +86,23 @@ public final class TaskCommand extends Subcommand.Group {
         }
     }
 
-    private static TaskQueue existing(Quorate quorate, String name) throws InterruptedException {
-        Set<String> known = Queues.read(TaskQueue.watchAll(quorate)).keySet();
-        if (!known.contains(name)) {
-            throw new IllegalArgumentException(
-                    "'" + name + "' has neither tasks nor consumers" + Names.hint(name, known));
+    /** Reads the tasks of a queue. It reads the other queues only if this one has no tasks. */
+    private static TaskQueue.View existing(Quorate quorate, TaskQueue queue) throws InterruptedException {
+        TaskQueue.View view = queue.view();
+        if (view.waiting().isEmpty()
+                && view.taken().isEmpty()
+                && view.setAside().isEmpty()) {
+            Set<String> known = Queues.read(TaskQueue.watchAll(quorate)).keySet();
+            if (!known.contains(queue.name())) {
+                throw new IllegalArgumentException(
+                        "'" + queue.name() + "' has neither tasks nor consumers" + Names.hint(queue.name(), known));
+            }
         }
-        return TaskQueue.builder(name).build(quorate);
+        return view;
     }
 
-    private static Task setAside(TaskQueue queue, String id) throws InterruptedException {
-        return queue.view().setAside().stream()
+    private static Task setAside(Quorate quorate, TaskQueue queue, String id) throws InterruptedException {
+        return existing(quorate, queue).setAside().stream()
                 .filter(task -> task.id().equals(id))
                 .findFirst()
                 .orElseThrow(() -> notSetAside(queue, id));

@@ -1,19 +1,27 @@
 package io.quorate.cli.recipes;
 
+import io.quorate.AccessDeniedException;
 import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.cli.connect.Subcommand;
 import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.RecipeKeys;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
+import io.quorate.spi.Session;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -45,14 +53,11 @@ public final class TreeCommand extends Subcommand implements Callable<Integer> {
             Deque<Key> unread = new ArrayDeque<>(List.of(Key.of(key)));
             List<Map<String, Object>> rows = new ArrayList<>();
             while (!unread.isEmpty() && rows.size() < limit) {
-                Listing listing = list(quorate.context(), unread.pop());
-                for (int i = listing.entries().size() - 1; i >= 0; i--) {
-                    unread.push(listing.entries().get(i).key());
+                List<Entry> children = children(quorate.context(), unread.pop(), limit - rows.size());
+                for (int i = children.size() - 1; i >= 0; i--) {
+                    unread.push(children.get(i).key());
                 }
-                listing.entries().stream()
-                        .limit((long) limit - rows.size())
-                        .map(TreeCommand::row)
-                        .forEach(rows::add);
+                children.stream().map(TreeCommand::row).forEach(rows::add);
             }
             if (rows.isEmpty()
                     && !Key.of(key).isRoot()
@@ -68,10 +73,26 @@ public final class TreeCommand extends Subcommand implements Callable<Integer> {
         }
     }
 
-    private static Listing list(RecipeContext context, Key parent) throws InterruptedException {
-        return context.await(
-                "listing the entries",
-                () -> context.call(session -> session.list(parent, Listing.Content.ENTRIES, Read.SYNCED)));
+    /** Reads the first children by name, one at a time because each may be large. Returns them in creation order. */
+    private static List<Entry> children(RecipeContext context, Key parent, int most) throws InterruptedException {
+        Listing listing = read(context, session -> RecipeKeys.list(session, parent, Read.SYNCED));
+        List<Entry> children = new ArrayList<>();
+        Iterator<Key> keys = new TreeSet<>(listing.keys()).iterator();
+        while (keys.hasNext() && children.size() < most) {
+            Key key = keys.next();
+            try {
+                read(context, session -> session.get(key, Read.ANY)).ifPresent(children::add);
+            } catch (AccessDeniedException e) {
+                // Another program's node must not hide its neighbours.
+            }
+        }
+        children.sort(Comparator.comparingLong(Entry::createRevision));
+        return children;
+    }
+
+    private static <T> T read(RecipeContext context, Function<Session, CompletableFuture<T>> request)
+            throws InterruptedException {
+        return context.await("listing the entries", () -> context.call(request));
     }
 
     private static Map<String, Object> row(Entry entry) {
