@@ -2,10 +2,11 @@ package io.quorate.recipe;
 
 import io.quorate.Entry;
 import io.quorate.Key;
+import io.quorate.internal.PersistentMap;
 import io.quorate.spi.WatchBatch;
 import java.util.Collections;
+import java.util.Objects;
 import java.util.SortedMap;
-import java.util.TreeMap;
 
 /**
  * Keeps a sorted copy of all entries of a watched subtree, see {@link Projection#entries()}. Used by one thread at a
@@ -13,6 +14,7 @@ import java.util.TreeMap;
  */
 final class EntryProjection implements Projection<SortedMap<Key, Entry>> {
 
+    private PersistentMap<Key, Entry> entries = PersistentMap.empty();
     private SortedMap<Key, Entry> latest = empty();
 
     EntryProjection() {}
@@ -24,18 +26,23 @@ final class EntryProjection implements Projection<SortedMap<Key, Entry>> {
 
     @Override
     public SortedMap<Key, Entry> apply(WatchBatch batch) {
-        TreeMap<Key, Entry> next = batch.initial() ? new TreeMap<>() : new TreeMap<>(latest);
+        PersistentMap<Key, Entry> next = batch.initial() ? PersistentMap.empty() : entries;
         for (WatchBatch.Change change : batch.changes()) {
-            if (change instanceof WatchBatch.Change.Put put) {
-                next.put(put.key(), put.entry());
-            } else {
-                next.remove(change.key());
-            }
+            next = change instanceof WatchBatch.Change.Put put
+                    ? next.with(put.key(), put.entry())
+                    : next.without(change.key());
         }
-        // A new session reads everything again, mostly without a difference.
-        if (!next.equals(latest)) {
+        if (differs(next, batch)) {
+            entries = next;
             latest = Collections.unmodifiableSortedMap(next);
         }
         return latest;
+    }
+
+    private boolean differs(PersistentMap<Key, Entry> next, WatchBatch batch) {
+        // A new session reads everything again, mostly without a difference.
+        return next.size() != entries.size()
+                || batch.changes().stream()
+                        .anyMatch(change -> !Objects.equals(next.get(change.key()), entries.get(change.key())));
     }
 }

@@ -34,7 +34,7 @@ public interface Projection<T> {
         return new ProjectionByName<>(root, projections);
     }
 
-    /** Returns a projection to the entries themselves. It copies the map for each change. */
+    /** Returns a projection to the entries themselves. */
     static Projection<SortedMap<Key, Entry>> entries() {
         return new EntryProjection();
     }

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.Bytes;
 import io.quorate.Entry;
 import io.quorate.Key;
+import io.quorate.SessionId;
 import io.quorate.spi.TicketName;
 import io.quorate.spi.WatchBatch;
 import io.quorate.spi.WatchBatch.Change;
+import java.lang.management.ManagementFactory;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -61,6 +63,34 @@ final class ProjectionTest {
         assertThat(tickets.first()).isEmpty();
         tickets.apply(put(y, 15));
         assertThat(tickets.list()).containsExactly(y);
+    }
+
+    @Test
+    void entriesStayTheSameObjectIfABatchChangesNothing() {
+        var entries = Projection.entries();
+        var first = entries.apply(batch(true, put(A, 1)));
+
+        assertThat(entries.apply(batch(false, put(B, 2), new Change.Removed(B), put(A, 1))))
+                .isSameAs(first);
+        assertThat(entries.apply(batch(false, put(B, 3)))).containsOnlyKeys(A, B);
+        assertThat(first).containsOnlyKeys(A);
+    }
+
+    @Test
+    void changeOfAnEntryDoesNotCopyTheOthers() {
+        assertThat(bytesToFollow(3_000, Projection.entries()))
+                .isLessThan(15 * bytesToFollow(300, Projection.entries()));
+    }
+
+    /** Returns the bytes that a projection allocates while tickets appear one after another. */
+    private static long bytesToFollow(int tickets, Projection<?> projection) {
+        var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadAllocatedBytes();
+        for (int i = 0; i < tickets; i++) {
+            Entry entry = new Entry(ticket(A, i), Bytes.EMPTY, i + 1, i + 1, new SessionId(1), Instant.EPOCH);
+            projection.apply(batch(false, new Change.Put(entry)));
+        }
+        return threads.getCurrentThreadAllocatedBytes() - before;
     }
 
     private static Key ticket(Key queue, int sequence) {
