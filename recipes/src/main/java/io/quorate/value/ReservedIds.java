@@ -132,7 +132,8 @@ final class ReservedIds implements IdGenerator {
     /** Returns how many blocks to reserve now, which counts them as requested. */
     private int missingBlocks() {
         int wanted = Math.max(ahead, waiting.size() / BLOCK_SIZE + 1);
-        int missing = Math.max(0, wanted - blocks.size() - requested);
+        // Reservations write the same entry, so a burst of them would make each other fail and start again.
+        int missing = Math.max(0, Math.min(wanted - blocks.size(), MOST_AHEAD) - requested);
         requested += missing;
         return missing;
     }

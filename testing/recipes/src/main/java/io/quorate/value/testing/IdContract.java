@@ -21,6 +21,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -116,6 +117,33 @@ public abstract class IdContract extends RecipeContract {
 
         takeAtOnce(3 * MANY, generator);
         take(MANY, open("b").idGenerator(NAME));
+    }
+
+    /** Reservations write the same entry, so many at once would make each other fail. */
+    @Test
+    void burstOfCallsReservesFewBlocksAtOnce() {
+        AtomicInteger reads = new AtomicInteger();
+        CompletableFuture<String> answers = new CompletableFuture<>();
+        Backend backend = AlteredBackend.of(fixture().newBackend(), (operation, call) -> {
+            if (!operation.equals("get")) {
+                return call.get();
+            }
+            reads.incrementAndGet();
+            return answers.thenCompose(open -> (CompletableFuture<?>) call.get());
+        });
+        IdGenerator generator = open(backend, options("a")).idGenerator(NAME);
+        reads.set(0);
+        List<CompletableFuture<Long>> ids = new ArrayList<>();
+        for (int i = 0; i < 12 * IdGenerator.BLOCK_SIZE; i++) {
+            ids.add(generator.nextAsync());
+        }
+
+        // Until the offset is known, each reservation begins with two reads.
+        assertThat(reads.get()).isBetween(2, 2 * 4);
+        answers.complete("open");
+        await(CompletableFuture.allOf(ids.toArray(CompletableFuture<?>[]::new)));
+        assertThat(Set.copyOf(ids.stream().map(CompletableFuture::join).toList()))
+                .hasSize(ids.size());
     }
 
     @Test
