@@ -23,6 +23,9 @@ interface FleetServer extends Service {
 
     Work work() throws Exception;
 
+    /** Returns the URI with which Quorate connects to the server. */
+    String uri();
+
     /** Stops the server, and starts it again with its data. */
     void restart() throws Exception;
 
@@ -67,7 +70,12 @@ interface FleetServer extends Service {
         public Client client(int number) throws Exception {
             return subject == Subject.CURATOR
                     ? new CuratorClient(HOST + ":" + port, number)
-                    : QuorateClient.of(Quorate.open("zookeeper://" + HOST + ":" + port + "/recipes"), number);
+                    : QuorateClient.of(Quorate.open(uri()), number);
+        }
+
+        @Override
+        public String uri() {
+            return "zookeeper://" + HOST + ":" + port + "/recipes";
         }
 
         @Override
@@ -127,7 +135,12 @@ interface FleetServer extends Service {
 
         @Override
         public Client client(int number) throws InterruptedException {
-            return QuorateClient.of(Quorate.open(server.uri()), number);
+            return QuorateClient.of(Quorate.open(uri()), number);
+        }
+
+        @Override
+        public String uri() {
+            return server.uri();
         }
 
         @Override
