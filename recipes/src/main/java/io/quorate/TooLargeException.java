@@ -13,9 +13,14 @@ public final class TooLargeException extends QuorateException {
 
     /** Creates the exception from a description of what was counted, the limit, and the actual count. */
     public TooLargeException(String what, long limit, long actual) {
+        this(what, limit, actual, "split them up");
+    }
+
+    /** Creates the exception for a request that must not be split. The advice says what to do instead. */
+    public TooLargeException(String what, long limit, long actual, String advice) {
         super(
                 Outcome.DID_NOT_HAPPEN,
-                "too many " + what + ": at most " + limit + " are allowed, but there are " + actual + "; split them up",
+                "too many " + what + ": at most " + limit + " are allowed, but there are " + actual + "; " + advice,
                 null);
         this.limit = limit;
         this.actual = actual;

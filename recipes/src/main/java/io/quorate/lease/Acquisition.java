@@ -201,6 +201,8 @@ final class Acquisition<T> {
         }
         observer.began(queues.session());
         if (isTry) {
+            // Refuse too many queues before a read of each is sent.
+            queues.session().capabilities().check(spec.queues());
             // Read first: a try often finds the lock busy, and then needs no ticket. The check returns empty
             // if the lock is busy. Otherwise it returns the tickets that look exclusive but share their grant, such as
             // that of a downgraded write lock, so that the queue does not wait for them. Null means that it failed.

@@ -86,7 +86,11 @@ public record Capabilities(
                     printable("tickets are taken in different queues, at least one, not in " + queues));
         }
         if (queues.size() > maxCommitSize) {
-            throw new TooLargeException("tickets in one commit", maxCommitSize, queues.size());
+            throw new TooLargeException(
+                    "locks in one multi-lock",
+                    maxCommitSize,
+                    queues.size(),
+                    "use fewer locks that each protect more, such as one for each group of names");
         }
     }
 

@@ -11,6 +11,7 @@ import io.quorate.InvalidKeyException;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.TimeoutExceededException;
+import io.quorate.TooLargeException;
 import io.quorate.lease.Contender;
 import io.quorate.lease.Lease;
 import io.quorate.lease.Lease.LossCause;
@@ -24,6 +25,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -46,6 +48,23 @@ public abstract class MultiLockContract extends RecipeContract {
             assertThat(contenders(a, name)).extracting(Contender::token).containsExactly(lease.token());
             assertThat(await(a.lock(name).tryAcquireAsync())).isEmpty();
         }
+    }
+
+    @Test
+    void tooManyNamesAreRefusedWithoutTheAdviceToSplit() {
+        Quorate a = open("a");
+        List<String> names =
+                IntStream.rangeClosed(0, 128).mapToObj(i -> "accounts/" + i).toList();
+        LockLease most = await(a.multiLock(names.subList(0, 128)).acquireAsync());
+
+        for (CompletableFuture<?> attempt : List.<CompletableFuture<?>>of(
+                a.multiLock(names).acquireAsync(), a.multiLock(names).tryAcquireAsync())) {
+            assertThatThrownBy(() -> await(attempt))
+                    .isInstanceOf(TooLargeException.class)
+                    .hasMessageContainingAll("multi-lock", "128", "129", "use fewer locks")
+                    .hasMessageNotContaining("split");
+        }
+        assertThat(most.isHeld()).isTrue();
     }
 
     @Test
