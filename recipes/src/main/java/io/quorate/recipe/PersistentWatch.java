@@ -16,7 +16,6 @@ import io.quorate.spi.WatchBatch;
 import io.quorate.spi.WatchListener;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -162,7 +161,7 @@ public final class PersistentWatch {
     /** Passes on what arrives on one session. Batches that arrive while the executor is busy become one. */
     private final class Batches implements WatchListener {
         private final Session session;
-        private final AtomicReference<@Nullable WatchBatch> pending = new AtomicReference<>();
+        private final PendingBatches pending = new PendingBatches();
 
         private boolean isAbandoned;
 
@@ -172,22 +171,20 @@ public final class PersistentWatch {
 
         @Override
         public void onBatch(WatchBatch batch) {
-            WatchBatch before = pending.getAndUpdate(
-                    earlier -> earlier == null ? batch : WatchBatch.merge(List.of(earlier, batch)));
-            if (before == null) {
+            if (pending.add(batch)) {
                 executor.execute(this::deliver);
             }
         }
 
         private void deliver() {
-            WatchBatch batch = pending.getAndSet(null);
-            if (sessions.isClosed() || isAbandoned || batch == null) {
+            List<WatchBatch> batches = pending.take();
+            if (sessions.isClosed() || isAbandoned || batches.isEmpty()) {
                 return;
             }
             needsLatest = true;
             current = session;
             try {
-                listener.onBatch(batch);
+                listener.onBatch(WatchBatch.merge(batches));
                 sessions.succeeded();
             } catch (Throwable e) {
                 watchAgain(e);
