@@ -19,7 +19,7 @@ import java.util.Set;
  * the rule is then only too careful.
  *
  * <p>A rule runs on the event loop, possibly many times for one ticket. It must be fast and depend on its argument
- * only. If it throws, the acquisition fails.
+ * only, and must not change or keep that argument. If it throws, the acquisition fails.
  */
 @FunctionalInterface
 @ForAuthors

@@ -53,6 +53,9 @@ final class LocalQueue implements QueueTracker.Listener {
     /** How many waiters the session has before it requests a ticket without a list of the tickets ahead of it. */
     private static final int CROWD = 8;
 
+    /** The most grants and refusals in one task of the event loop, which also renews the session. */
+    private static final int MAX_DECISIONS = 64;
+
     private final Session session;
     private final QueueTracker tracker;
 
@@ -79,6 +82,9 @@ final class LocalQueue implements QueueTracker.Listener {
 
     /** Whether the read of {@link #confirm} is under way. */
     private boolean confirming;
+
+    /** Whether {@link #evaluate} has yielded to other tasks of the event loop, and continues after them. */
+    private boolean yielding;
 
     private boolean idleSinceLastCheck;
     private @Nullable SettingWatch setting;
@@ -115,11 +121,16 @@ final class LocalQueue implements QueueTracker.Listener {
     }
 
     /**
-     * Returns whether the session has so many waiters here that another one need not know the tickets ahead of it: its
-     * grant comes after theirs. This saves the backend a list of the whole queue for each ticket.
+     * Returns whether the session has so many tickets here that another one need not know the tickets ahead of it. Its
+     * grant comes after those of many waiters, or it will probably be directly behind many own holders. This saves the
+     * backend a list of the whole queue for each ticket.
      */
     boolean isCrowded() {
-        return enqueuing + waiting.size() >= CROWD;
+        return enqueuing + waiting.size() >= CROWD || (holdsMany() && !blocked && tracker.expectsSuccessor());
+    }
+
+    private boolean holdsMany() {
+        return owned.size() >= QueueTracker.LONG_QUEUE;
     }
 
     /**
@@ -427,10 +438,14 @@ final class LocalQueue implements QueueTracker.Listener {
     /** Grants tickets from the front. Watches the tickets that block the first remaining waiter. */
     private void evaluate() {
         blocked = false;
-        while (isOpen() && !waiting.isEmpty()) {
+        for (int decisions = 0; isOpen() && !waiting.isEmpty(); decisions++) {
+            if (yielding || decisions == MAX_DECISIONS) {
+                evaluateLater();
+                return;
+            }
             Waiter first = waiting.firstEntry().getValue();
-            if (!tracker.isListed(first.ticket())) {
-                tracker.read();
+            if (!tracker.isListed(first.ticket())
+                    && !tracker.place(first.ticket(), ahead -> decide(first, ahead) instanceof Decision.Granted)) {
                 return;
             }
             Decision decision = decide(first);
@@ -447,7 +462,17 @@ final class LocalQueue implements QueueTracker.Listener {
         if (isOpen()) {
             unnotified.clear();
             // No waiter is left, so close all watches on blockers.
-            tracker.watchBlockers(List.of(), true);
+            tracker.watchBlockers(List.of(), () -> true);
+        }
+    }
+
+    private void evaluateLater() {
+        if (!yielding) {
+            yielding = true;
+            session.eventLoop().execute(() -> {
+                yielding = false;
+                evaluate();
+            });
         }
     }
 
@@ -466,7 +491,8 @@ final class LocalQueue implements QueueTracker.Listener {
     private void await(Waiter waiter, Decision decision) {
         Ticket ticket = waiter.ticket();
         if (decision instanceof Decision.Blocked blocking) {
-            tracker.watchBlockers(blocking.blockers(), isReadAgain(waiter, blocking));
+            // A session with many holders watches its tickets anyway, and must not copy them for each release.
+            tracker.watchBlockers(blocking.blockers(), () -> !holdsMany() && isReadAgain(waiter, blocking));
             blocked = isSettingKnown();
             if (blocked) {
                 notifyWaiting();
@@ -481,7 +507,7 @@ final class LocalQueue implements QueueTracker.Listener {
 
     /** Returns whether the queue has to be read when the blockers have left, because others may then be in the way. */
     private boolean isReadAgain(Waiter waiter, Decision.Blocked blocking) {
-        List<QueueEntry> others = tracker.ahead(waiter.ticket().place());
+        List<QueueEntry> others = new ArrayList<>(tracker.ahead(waiter.ticket().place()));
         others.removeAll(blocking.blockers());
         return decide(waiter, others) instanceof Decision.Blocked;
     }

@@ -1,7 +1,5 @@
 package io.quorate.lease;
 
-import static io.quorate.internal.Printable.printable;
-
 import io.quorate.AccessDeniedException;
 import io.quorate.Entry;
 import io.quorate.Key;
@@ -23,11 +21,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -69,14 +67,16 @@ import org.slf4j.Logger;
  *       settles it.
  *   <li>A ticket that came without a list gets its position when the session has read the queue. The order is then the
  *       list of the newest such ticket, unless a newer ticket has brought a list in the meantime.
+ *   <li>Such a ticket also gets its position if {@link PredecessorChecks} proves that it is directly behind the last
+ *       ticket of the order. Each ticket ahead of it is then that last one, or ahead of the last one.
  * </ol>
  *
  * <p>If an awaited ticket leaves and others remain in the order, one request reads the queue again. The session needs
  * none if the backend has said which ticket is now the first, and that is the session's own.
  *
- * <p><b>Cost.</b> A session may have thousands of tickets here. The time for an event depends on the number of tickets
- * ahead of the session's first one, not on the number of all. Therefore only the oldest own tickets are watched, and a
- * ticket with other tickets of the session ahead of it needs no list.
+ * <p><b>Cost.</b> A session may have thousands of tickets here, and the time for an event must not depend on their
+ * number. Therefore only the oldest waiting tickets are watched, a ticket with many tickets of the session ahead of it
+ * needs no list, and {@link TicketOrder} copies nothing.
  *
  * <p>Confined to the session's event loop.
  */
@@ -94,6 +94,9 @@ final class QueueTracker {
      * The most waiting tickets of the session that are watched. These are the oldest, because they are granted first.
      */
     private static final int MAX_WAITING_WATCHED = 16;
+
+    /** The length of a queue from which its list costs more than the read of one ticket. */
+    static final int LONG_QUEUE = 64;
 
     /** Receives the changes in the queue. Called on the event loop. */
     interface Listener {
@@ -129,12 +132,10 @@ final class QueueTracker {
     private final Set<QueueEntry> sharing = new HashSet<>();
     private final OwnTickets own = new OwnTickets();
     private final OwnWatchTimer ownWatchTimer;
+    private final PredecessorChecks predecessors;
 
     /** The watches on the session's own tickets. */
     private final Map<QueueEntry, TicketWatch> ownWatches = new HashMap<>();
-
-    /** Those of them that have not reported yet whether the ticket exists. */
-    private final Set<TicketWatch> unconfirmed = new HashSet<>();
 
     /** The watches on the tickets of others. */
     private final Map<QueueEntry, TicketWatch> blockerWatches = new HashMap<>();
@@ -143,7 +144,10 @@ final class QueueTracker {
      * The tickets that have not left as far as the session knows, in the order of the queue. It contains all own
      * tickets except the unlisted ones.
      */
-    private Set<QueueEntry> order = new LinkedHashSet<>();
+    private TicketOrder order = new TicketOrder();
+
+    /** Whether the number of the latest own ticket followed that of the last known ticket. */
+    private boolean wasConsecutive;
 
     /** The revision of the newest ticket, whose list became the order. */
     private long newest = Long.MIN_VALUE;
@@ -171,6 +175,7 @@ final class QueueTracker {
         this.queue = queue;
         this.listener = listener;
         this.ownWatchTimer = new OwnWatchTimer(session);
+        this.predecessors = new PredecessorChecks(session);
     }
 
     // ---- the known order
@@ -182,6 +187,9 @@ final class QueueTracker {
      * @param listed whether the ticket came with the list of the tickets ahead of it
      */
     void arrived(Ticket ticket, boolean listed) {
+        Ticket previous = own.newestUnlisted(Long.MAX_VALUE);
+        wasConsecutive =
+                PredecessorChecks.areConsecutive(previous == null ? order.last() : previous.place(), ticket.place());
         own.add(ticket);
         if (ticket.revision() <= newest) {
             if (!order.contains(ticket.place())) {
@@ -198,7 +206,7 @@ final class QueueTracker {
     private void adoptOrder(Ticket ticket) {
         List<QueueEntry> departed = new ArrayList<>(order);
         departed.addAll(own.listed(ticket.revision()));
-        order = new LinkedHashSet<>(ticket.ahead());
+        order = TicketOrder.of(ticket.ahead());
         order.add(ticket.place());
         newest = ticket.revision();
         // Tickets noted ahead of this one have left if its list does not name them. No watch would report them.
@@ -209,6 +217,40 @@ final class QueueTracker {
         // out.
         outdated = all != null && all.isMissingTickets();
         dropAndReport(departed);
+    }
+
+    /** Returns whether no other client seems to join the queue, so that {@link #place} will probably need no list. */
+    boolean expectsSuccessor() {
+        return wasConsecutive;
+    }
+
+    /**
+     * Finds the position of the oldest own ticket that came without a list. Returns true if it is known now. Otherwise
+     * a request is under way, and the listener is notified of its answer.
+     *
+     * @param isGrantedBehind whether the ticket would be granted behind the given ones. If not, only a list shows which
+     *     of them have left
+     */
+    boolean place(Ticket ticket, Predicate<List<QueueEntry>> isGrantedBehind) {
+        if (reading != null || predecessors.isRunning()) {
+            return false;
+        }
+        QueueEntry last = order.last();
+        QueueEntry entry = ticket.place();
+        if (last != null && own.contains(last) && PredecessorChecks.areConsecutive(last, entry)) {
+            if (predecessors.isConfirmed(last, entry) && isGrantedBehind.test(order.all())) {
+                order.addAll(own.listed(ticket.revision()));
+                newest = ticket.revision();
+                return true;
+            }
+            boolean isCheaper = own.unlisted().size() <= order.size() / LONG_QUEUE;
+            if (isCheaper && !predecessors.wasAsked(last, entry) && isGrantedBehind.test(order.all())) {
+                predecessors.check(last, List.copyOf(own.unlisted()), listener::othersChanged);
+                return false;
+            }
+        }
+        read();
+        return false;
     }
 
     /** Remembers tickets that share their grant. Tickets that are not in the order do no harm. */
@@ -232,16 +274,12 @@ final class QueueTracker {
         return order.size() + own.unlisted().size();
     }
 
-    /** Returns the tickets ahead of a known one, in the order of the queue. Some of them may have left. */
+    /**
+     * Returns the tickets ahead of a known one, in the order of the queue. Some of them may have left. The list is a
+     * view, which the caller must not keep.
+     */
     List<QueueEntry> ahead(QueueEntry entry) {
-        List<QueueEntry> ahead = new ArrayList<>();
-        for (QueueEntry each : order) {
-            if (each.equals(entry)) {
-                return ahead;
-            }
-            ahead.add(each);
-        }
-        throw new IllegalArgumentException(printable(entry + " is not among the known tickets"));
+        return order.ahead(entry);
     }
 
     /** Returns the tickets that share their grant although their labels say that they do not. */
@@ -287,7 +325,6 @@ final class QueueTracker {
         if (entry != null) {
             TicketWatch ticketWatch = new TicketWatch(entry);
             ownWatches.put(entry, ticketWatch);
-            unconfirmed.add(ticketWatch);
             ticketWatch.open();
         }
     }
@@ -308,13 +345,13 @@ final class QueueTracker {
      * @param readsAgain whether the session reads the queue anyway when they have left, so that its own tickets need no
      *     watch until then
      */
-    void watchBlockers(List<QueueEntry> blockers, boolean readsAgain) {
+    void watchBlockers(List<QueueEntry> blockers, BooleanSupplier readsAgain) {
         if (unreadable) {
             waitByPolling(!blockers.isEmpty());
         } else if (blockers.size() > MAX_BLOCKER_WATCHES) {
             waitByQueueWatch();
         } else {
-            waitByTicketWatches(blockers, readsAgain);
+            waitByTicketWatches(List.copyOf(blockers), readsAgain.getAsBoolean());
         }
     }
 
@@ -394,7 +431,7 @@ final class QueueTracker {
     }
 
     /** Reads the queue, which also shows the tickets ahead of those that came without a list. */
-    void read() {
+    private void read() {
         if (reading == null) {
             QueueRead next = new QueueRead();
             reading = next;
@@ -449,7 +486,7 @@ final class QueueTracker {
         markUncertain(watchNumber);
         first.filter(order::contains).ifPresent(ticket -> {
             own.seen(List.of(ticket));
-            dropAndReport(ahead(ticket));
+            dropAndReport(List.copyOf(ahead(ticket)));
         });
         listener.othersChanged();
     }
@@ -461,13 +498,10 @@ final class QueueTracker {
      *     would have reported first
      */
     private void markUncertain(long watchNumber) {
-        Set<QueueEntry> watchedBefore = new HashSet<>();
-        for (TicketWatch ticketWatch : unconfirmed) {
-            if (ticketWatch.number < watchNumber) {
-                watchedBefore.add(ticketWatch.entry);
-            }
-        }
-        own.markUncertainExcept(watchedBefore::contains);
+        own.markUncertainExcept(entry -> {
+            TicketWatch ticketWatch = ownWatches.get(entry);
+            return ticketWatch != null && !ticketWatch.wasThere && ticketWatch.number < watchNumber;
+        });
         if (reading != null) {
             reading.isLatest = false;
         }
@@ -600,7 +634,6 @@ final class QueueTracker {
         }
 
         private void forget() {
-            unconfirmed.remove(this);
             blockerWatches.remove(entry, this);
             ownWatches.remove(entry, this);
         }
@@ -622,7 +655,6 @@ final class QueueTracker {
                 return;
             }
             wasThere = true;
-            unconfirmed.remove(this);
             Ticket ticket = own.get(entry);
             if (ticket != null && (batch.initial() || batch.gap())) {
                 listener.ownSeen(ticket);

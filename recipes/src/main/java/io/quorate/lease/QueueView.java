@@ -1,6 +1,7 @@
 package io.quorate.lease;
 
 import io.quorate.Entry;
+import io.quorate.SessionId;
 import io.quorate.lease.GrantRule.Decision;
 import io.quorate.lease.GrantRule.QueueState;
 import io.quorate.spi.QueueEntry;
@@ -34,7 +35,9 @@ public record QueueView(List<Contender> holders, List<Contender> waiters) {
      * @param setting the entry on which the rule depends, if there is one
      */
     static QueueView of(List<Entry> entries, Optional<Entry> setting, GrantRule rule) {
-        List<QueueEntry> ahead = new ArrayList<>();
+        TicketOrder ahead = new TicketOrder();
+        // Behind a blocked ticket, all tickets of its session are blocked, too.
+        Set<SessionId> blocked = new HashSet<>();
         Set<QueueEntry> sharing = new HashSet<>();
         List<Contender> holders = new ArrayList<>();
         List<Contender> waiters = new ArrayList<>();
@@ -44,8 +47,15 @@ public record QueueView(List<Contender> holders, List<Contender> waiters) {
                 continue;
             }
             String label = name.get().label();
-            boolean holds = rule.evaluate(new QueueState(label, ahead, sharing, setting)) instanceof Decision.Granted
-                    || (setting.isPresent() && rule.heldBefore(entry, setting.get()));
+            boolean holds = setting.isPresent() && rule.heldBefore(entry, setting.get());
+            SessionId owner = entry.owner();
+            if (!holds && !blocked.contains(owner)) {
+                Decision decision = rule.evaluate(new QueueState(label, ahead.all(), sharing, setting));
+                holds = decision instanceof Decision.Granted;
+                if (decision instanceof Decision.Blocked && owner != null) {
+                    blocked.add(owner);
+                }
+            }
             (holds ? holders : waiters).add(Contender.of(entry, rule.mode(label), rule.permits(label)));
             QueueEntry ticket = new QueueEntry(entry.key(), name.get());
             ahead.add(ticket);

@@ -1,5 +1,6 @@
 package io.quorate.lock;
 
+import io.quorate.internal.LabelCounts;
 import io.quorate.lease.Contender;
 import io.quorate.lease.GrantRule;
 import io.quorate.spi.QueueEntry;
@@ -23,6 +24,9 @@ final class ReadWriteRule implements GrantRule {
         if (!queue.label().equals(READ)) {
             return FIRST_ONLY.evaluate(queue);
         }
+        if (!hasExclusiveWriter(queue)) {
+            return Decision.granted();
+        }
         for (int i = queue.ahead().size() - 1; i >= 0; i--) {
             QueueEntry entry = queue.ahead().get(i);
             if (!entry.label().equals(READ) && !queue.sharing().contains(entry)) {
@@ -30,6 +34,18 @@ final class ReadWriteRule implements GrantRule {
             }
         }
         return Decision.granted();
+    }
+
+    /** Returns whether a writer that has not downgraded is ahead, without a visit to each reader. */
+    private static boolean hasExclusiveWriter(QueueState queue) {
+        List<QueueEntry> ahead = queue.ahead();
+        int writers = ahead.size() - LabelCounts.of(ahead, QueueEntry::label).getOrDefault(READ, 0);
+        for (QueueEntry entry : queue.sharing()) {
+            if (!entry.label().equals(READ) && ahead.contains(entry)) {
+                writers--;
+            }
+        }
+        return writers > 0;
     }
 
     @Override

@@ -1,10 +1,12 @@
 package io.quorate.lock;
 
 import io.quorate.Entry;
+import io.quorate.internal.LabelCounts;
 import io.quorate.lease.Contender;
 import io.quorate.lease.GrantRule;
 import io.quorate.spi.QueueEntry;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -57,18 +59,31 @@ final class SemaphoreRule implements GrantRule {
                 queue.setting().map(entry -> PermitsOverride.of(entry).permits());
         List<QueueEntry> ahead = queue.ahead();
         Claim own = Claim.of(queue.label());
-        int first = firstBlocker(ahead, own.weight(), override.orElse(own.permits()));
-        if (first >= 0) {
-            return Decision.blockedBy(ahead.subList(first, ahead.size()));
+        long taken = 0;
+        int fewestPermits = Integer.MAX_VALUE;
+        for (Map.Entry<String, Integer> label :
+                LabelCounts.of(ahead, QueueEntry::label).entrySet()) {
+            Claim other = Claim.of(label.getKey());
+            taken += (long) other.weight() * label.getValue();
+            fewestPermits = Math.min(fewestPermits, override.orElse(other.permits()));
         }
+        long room = (long) override.orElse(own.permits()) - own.weight();
+        if (taken > room) {
+            // Unlike blockedBy, the constructor does not copy the list, which may have thousands of holders.
+            return new Decision.Blocked(ahead.subList(firstBlocker(ahead, taken, room), ahead.size()));
+        }
+        return taken <= fewestPermits ? Decision.granted() : grantIfAllFit(ahead, override);
+    }
+
+    /** Checks each ticket ahead. That is necessary only if the clients differ in their numbers of permits. */
+    private static Decision grantIfAllFit(List<QueueEntry> ahead, Optional<Integer> override) {
         long before = 0;
         for (int i = 0; i < ahead.size(); i++) {
             Claim other = Claim.of(ahead.get(i).label());
-            int permits = override.orElse(other.permits());
-            if (before + other.weight() > permits) {
+            long room = (long) override.orElse(other.permits()) - other.weight();
+            if (before > room) {
                 // This ticket has fewer permits in its code. It must fit or leave first.
-                return Decision.blockedBy(
-                        ahead.subList(firstBlocker(ahead.subList(0, i), other.weight(), permits), i + 1));
+                return Decision.blockedBy(ahead.subList(firstBlocker(ahead.subList(0, i), before, room), i + 1));
             }
             before += other.weight();
         }
@@ -76,20 +91,27 @@ final class SemaphoreRule implements GrantRule {
     }
 
     /**
-     * Returns the index from which the tickets ahead alone leave no room for a weight, or -1 if it fits. For a weight
-     * above the permits, that is the end of the list: it waits for the override to change.
+     * Returns the last index from which the tickets ahead alone exceed the room that a ticket leaves for others. For a
+     * weight above the permits, that is the end of the list: it waits for the override to change. Searches from the
+     * nearer end.
+     *
+     * @param taken the weight of all tickets ahead, which exceeds the room
      */
-    private static int firstBlocker(List<QueueEntry> ahead, int weight, int permits) {
-        long taken = 0;
-        for (int i = ahead.size(); ; i--) {
-            if (taken + weight > permits) {
-                return i;
+    private static int firstBlocker(List<QueueEntry> ahead, long taken, long room) {
+        if (taken - room < room) {
+            int first = 0;
+            long behind = taken - weight(ahead.get(0).label());
+            while (behind > room) {
+                behind -= weight(ahead.get(++first).label());
             }
-            if (i == 0) {
-                return -1;
-            }
-            taken += weight(ahead.get(i - 1).label());
+            return first;
         }
+        int first = ahead.size();
+        long nearest = 0;
+        while (nearest <= room) {
+            nearest += weight(ahead.get(--first).label());
+        }
+        return first;
     }
 
     private static int weight(String label) {

@@ -42,8 +42,8 @@ public enum RecipeBug {
     /** The list of older tickets lacks one. */
     CHILDREN_ARE_STALE(
             Source.TRACKER,
-            "order = new LinkedHashSet<>(ticket.ahead());",
-            "order = new LinkedHashSet<>(ticket.ahead().subList(0, Math.max(0, ticket.ahead().size() - 1)));"),
+            "order = TicketOrder.of(ticket.ahead());",
+            "order = TicketOrder.of(ticket.ahead().subList(0, Math.max(0, ticket.ahead().size() - 1)));"),
     /** One departure removes all waiting tickets from the client's view. */
     ONE_DEPARTURE_CLEARS_THE_LINE(
             Source.TRACKER,
@@ -109,9 +109,10 @@ public enum RecipeBug {
             "if (!entry.label().equals(READ) && !queue.sharing().contains(entry)) {",
             "if (i == 0 && !entry.label().equals(READ) && !queue.sharing().contains(entry)) {"),
     /** Each older ticket counts as one permit. */
-    WEIGHTS_ARE_IGNORED(Source.SEMAPHORE, "taken += weight(ahead.get(i - 1).label());", "taken++;"),
+    WEIGHTS_ARE_IGNORED(
+            Source.SEMAPHORE, "taken += (long) other.weight() * label.getValue();", "taken += label.getValue();"),
     /** A semaphore grants one permit too many. */
-    ONE_PERMIT_TOO_MANY(Source.SEMAPHORE, "if (taken + weight > permits) {", "if (taken + weight > permits + 1) {"),
+    ONE_PERMIT_TOO_MANY(Source.SEMAPHORE, "if (taken > room) {", "if (taken > room + 1) {"),
     /** A client never notices a change of the number of permits. */
     PERMITS_ARE_READ_ONCE(
             Source.SETTING,
