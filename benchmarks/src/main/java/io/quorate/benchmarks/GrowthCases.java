@@ -396,7 +396,8 @@ final class GrowthCases {
         createEntries(quorate, n, 10_000);
         run.start();
         run.command("backup", run.file("one.backup"));
-        run.commandElsewhere("restore", run.file("one.backup"), "--allow", "other-namespace,shared-backend");
+        run.commandElsewhere(
+                "restore", run.file("one.backup"), "--clients-stopped", "--allow", "other-namespace,shared-backend");
     }
 
     private static void failCalls(CircuitBreaker breaker) {

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The nodes form a weight-balanced tree, with the parameters of Hirai and Yamamoto. Each node knows its size, so an
  * entry can be found by its index, and a part of the map is a range of indexes.
  */
+@SuppressWarnings("JdkObsolete") // The API of the watchers has a SortedMap.
 public final class PersistentMap<K extends Comparable<K>, V> extends AbstractMap<K, V> implements SortedMap<K, V> {
 
     private final @Nullable Node<K, V> root;

@@ -80,7 +80,7 @@ final class PersistentMapTest {
             assertThat(map.get(key)).as(reason).isEqualTo(expected.get(key));
         }
         if (expected.isEmpty()) {
-            assertThatThrownBy(map::firstKey).isInstanceOf(NoSuchElementException.class);
+            assertThatThrownBy(() -> map.firstKey()).isInstanceOf(NoSuchElementException.class);
         } else {
             assertThat(map.firstKey()).as(reason).isEqualTo(expected.firstKey());
             assertThat(map.lastKey()).as(reason).isEqualTo(expected.lastKey());
