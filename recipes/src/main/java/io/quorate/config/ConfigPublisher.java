@@ -45,7 +45,8 @@ import java.util.stream.Collectors;
  * revision is limited to 512 KiB by default.
  *
  * <p>Many threads and processes may publish at the same time. If two updates {@linkplain ConfigUpdate#ifRevision
- * require} the same current revision, only one of them can replace that revision, and the other fails.
+ * require} the same current revision, only one of them can replace that revision, and the other fails. One client's
+ * changes of a configuration take turns. A publish whose check takes more than a second lets the next one begin.
  *
  * <p>The blocking methods wait at most for the client's operation timeout. If you call them from an event loop thread,
  * they throw {@link IllegalStateException}. Futures complete on the client's callback executor.

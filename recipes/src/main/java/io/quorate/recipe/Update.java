@@ -8,6 +8,7 @@ import io.quorate.Entry;
 import io.quorate.ForAuthors;
 import io.quorate.Guard;
 import io.quorate.Key;
+import io.quorate.recipe.UpdateTurns.Turn;
 import io.quorate.spi.Read;
 import java.util.List;
 import java.util.Optional;
@@ -78,7 +79,8 @@ public final class Update<T> {
 
     /**
      * Changes an entry by compare-and-set: reads it, asks a function, commits, and repeats if another client was
-     * faster. The future completes on the event loop. Cancelling it stops further attempts.
+     * faster. The updates of one key in one client take turns. The future completes on the event loop. Cancelling it
+     * stops further attempts.
      *
      * @param change may run several times, on the event loop. If it throws, the future fails with that exception
      */
@@ -93,26 +95,51 @@ public final class Update<T> {
         requireNonNull(executor, "executor");
         requireNonNull(change, "change");
         CompletableFuture<T> result = new CompletableFuture<>();
-        attempt(host.context(), key, Read.SYNCED, executor, change, result);
+        attemptInTurn(host.context(), key, Read.SYNCED, executor, change, result);
         return result;
     }
 
-    /** Reads, decides and commits until no other client was faster, or until the result is cancelled. */
-    private static <T> void attempt(
+    private static <T> void attemptInTurn(
             RecipeContext context,
             Key key,
             Read mode,
             Executor executor,
             Function<Optional<Entry>, Update<T>> change,
             CompletableFuture<T> result) {
-        Consumer<Read> repeat = next -> attempt(context, key, next, executor, change, result);
+        Turn turn = UpdateTurns.of(context).take(key);
+        result.whenComplete((done, failure) -> turn.close());
+        turn.granted()
+                .thenRun(() -> attempt(context, turn, key, mode, executor, change, result))
+                .exceptionally(failure -> {
+                    result.completeExceptionally(Failures.cause(failure));
+                    return null;
+                });
+    }
+
+    /** Reads, decides and commits until no other client was faster, or until the result is cancelled. */
+    private static <T> void attempt(
+            RecipeContext context,
+            Turn turn,
+            Key key,
+            Read mode,
+            Executor executor,
+            Function<Optional<Entry>, Update<T>> change,
+            CompletableFuture<T> result) {
+        Consumer<Read> repeat = next -> {
+            if (turn.isOvertaken()) {
+                turn.close();
+                attemptInTurn(context, key, next, executor, change, result);
+            } else {
+                attempt(context, turn, key, next, executor, change, result);
+            }
+        };
         context.call(session -> session.get(key, mode))
                 .thenComposeAsync(
                         found -> result.isDone()
                                 ? CompletableFuture.<Void>completedFuture(null)
-                                : UserCode.stage(
-                                        () -> change.apply(found).carryOut(context, key, found, mode, repeat, result)),
-                        executor)
+                                : UserCode.stage(() -> turn.callUser(() -> change.apply(found))
+                                        .carryOut(context, key, found, mode, repeat, result)),
+                        turn.onUserExecutor(executor))
                 .exceptionally(failure -> {
                     result.completeExceptionally(Failures.cause(failure));
                     return null;

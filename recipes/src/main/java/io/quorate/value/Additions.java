@@ -11,6 +11,7 @@ import io.quorate.QuorateException;
 import io.quorate.SessionExpiredException;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.UpdateTurns;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.value.AtomicValue.Versioned;
@@ -61,6 +62,7 @@ final class Additions {
     private final String what;
     private final Key key;
     private final Function<Optional<Entry>, Versioned<Long>> state;
+    private final boolean takesTurns;
     private final ReentrantLock lock = new ReentrantLock();
     private final Deque<Addition> waiting = new ArrayDeque<>();
     private boolean isBusy;
@@ -80,8 +82,15 @@ final class Additions {
      *
      * @param what the number, in words
      * @param state decodes an entry
+     * @param takesTurns whether each batch waits for the client's other updates of the number
      */
-    Additions(RecipeContext context, String what, Key key, Function<Optional<Entry>, Versioned<Long>> state) {
+    Additions(
+            RecipeContext context,
+            String what,
+            Key key,
+            Function<Optional<Entry>, Versioned<Long>> state,
+            boolean takesTurns) {
+        this.takesTurns = takesTurns;
         this.context = context;
         this.what = what;
         this.key = key;
@@ -123,7 +132,10 @@ final class Additions {
     }
 
     private void beginBatch() {
-        context.call(this::runBatch).whenComplete((done, failure) -> {
+        CompletableFuture<@Nullable Void> batch = takesTurns
+                ? UpdateTurns.of(context).run(key, turn -> context.call(this::runBatch))
+                : context.call(this::runBatch);
+        batch.whenComplete((done, failure) -> {
             if (failure != null) {
                 // There was no session, or no answer to the read. Nothing was sent.
                 take().forEach(addition -> addition.result.completeExceptionally(Failures.of(failure)));

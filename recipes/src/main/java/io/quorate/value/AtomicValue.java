@@ -94,6 +94,9 @@ public interface AtomicValue<T> {
      * Replaces the value by the result of a function, and returns the new value. If another client changes the value in
      * between, the function is called again with that client's value.
      *
+     * <p>One client's updates of a value take turns, even through separate handles, and the wait counts towards the
+     * operation timeout. Keep the function short: after a second at most, the next update overtakes it.
+     *
      * @param update computes the new value from the current one. The function runs on the calling thread, possibly
      *     several times, so it must have no side effects. If it throws an exception, this method passes the exception
      *     on and replaces nothing

@@ -7,6 +7,7 @@ import io.quorate.TimeoutExceededException;
 import io.quorate.internal.Durations;
 import io.quorate.recipe.CallInterceptor.Effect;
 import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.UpdateTurns;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -21,7 +22,7 @@ final class StoredLong extends StoredValue<Long> implements DistributedAtomicLon
 
     StoredLong(RecipeContext context, String name, Key key) {
         super(context, "atomic long", name, key, DIGITS, 0L);
-        this.additions = new Additions(context, toString(), key, this::state);
+        this.additions = new Additions(context, toString(), key, this::state, /* takesTurns= */ true);
     }
 
     @Override
@@ -31,12 +32,15 @@ final class StoredLong extends StoredValue<Long> implements DistributedAtomicLon
     }
 
     private long add(long delta) throws InterruptedException {
+        Additions adder = UpdateTurns.of(context).wouldWaitForItself(key)
+                ? new Additions(context, toString(), key, this::state, /* takesTurns= */ false)
+                : additions;
         Additions.Addition addition = new Additions.Addition(delta);
         Duration timeout = context.operationTimeout();
-        return context.await(timeout, () -> additions.add(addition), () -> {
+        return context.await(timeout, () -> adder.add(addition), () -> {
             TimeoutExceededException late =
                     new TimeoutExceededException("adding to " + this, timeout, "the backend did not answer");
-            return additions.mayCount(addition)
+            return adder.mayCount(addition)
                     ? new OutcomeUnknownException(
                             "adding " + delta + " to " + this + " was not confirmed within "
                                     + Durations.format(timeout)

@@ -17,6 +17,8 @@ import io.quorate.recipe.CallInterceptor.Effect;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.Update;
+import io.quorate.recipe.UpdateTurns;
+import io.quorate.recipe.UpdateTurns.Turn;
 import io.quorate.recipe.UserCode;
 import io.quorate.spi.Read;
 import io.quorate.value.AtomicValue.Versioned;
@@ -106,12 +108,11 @@ class StoredValue<T> implements AtomicValue<T> {
 
     @Override
     public boolean compareAndSet(Versioned<T> expected, T value) throws InterruptedException {
-        return replace(expected, value, context.operationTimeout());
+        context.ensureNotInEventLoop();
+        return replace(change(expected, value), context.operationTimeout());
     }
 
-    private boolean replace(Versioned<T> expected, T value, Duration timeout) throws InterruptedException {
-        context.ensureNotInEventLoop();
-        Commit commit = change(expected, value);
+    private boolean replace(Commit commit, Duration timeout) throws InterruptedException {
         try {
             context.awaitChange("setting " + what, READ_FIRST, timeout, () -> committing(commit));
             return true;
@@ -161,23 +162,44 @@ class StoredValue<T> implements AtomicValue<T> {
         context.ensureNotInEventLoop();
         long begun = context.ticker().nanos();
         while (true) {
-            Versioned<T> before = state(context.await(
-                    left(begun),
-                    () -> reading(Read.SYNCED),
-                    () -> new TimeoutExceededException(
-                            "updating " + what,
-                            context.operationTimeout(),
-                            "the backend did not answer, or other clients were faster each time")));
-            T after = update.apply(before.value());
-            Duration left = left(begun);
-            if (left.isNegative()) {
-                throw new TimeoutExceededException(
-                        "updating " + what, context.operationTimeout(), "the function took too long");
-            }
-            if (replace(before, after, left)) {
-                return after;
+            try (Turn turn = UpdateTurns.of(context).takeForThisThread(key)) {
+                if (!turn.granted().isDone() || turn.granted().isCompletedExceptionally()) {
+                    context.await(
+                            left(begun),
+                            turn::granted,
+                            () -> late("the backend did not answer, or earlier updates of this client took too long"));
+                }
+                do {
+                    Optional<T> stored = attempt(turn, update, begun);
+                    if (stored.isPresent()) {
+                        return stored.get();
+                    }
+                } while (!turn.isOvertaken());
             }
         }
+    }
+
+    /** Returns the new value, or nothing if another update was faster. */
+    private Optional<T> attempt(Turn turn, UnaryOperator<T> update, long begun) throws InterruptedException {
+        Versioned<T> before = state(context.await(
+                left(begun),
+                () -> reading(Read.SYNCED),
+                () -> late("the backend did not answer, or other clients were faster each time")));
+        Change<T> change = turn.callUser(() -> {
+            T after = update.apply(before.value());
+            return new Change<>(after, change(before, after));
+        });
+        Duration left = left(begun);
+        if (left.isNegative()) {
+            throw late("the function took too long");
+        }
+        return replace(change.commit(), left) ? Optional.of(change.value()) : Optional.empty();
+    }
+
+    private record Change<T>(T value, Commit commit) {}
+
+    private TimeoutExceededException late(String reason) {
+        return new TimeoutExceededException("updating " + what, context.operationTimeout(), reason);
     }
 
     private Duration left(long begun) {

@@ -31,6 +31,7 @@ import io.quorate.config.internal.storage.StoredRevision;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.recipe.AuditedAction;
 import io.quorate.recipe.Failures;
+import io.quorate.recipe.UpdateTurns.Turn;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -76,7 +77,8 @@ final class Publish {
     /** Checks the update unless it is forced, and publishes it. */
     CompletableFuture<Publication> begin() {
         attempts++;
-        return read().thenCompose(Attempt::publish)
+        // Each attempt queues again, so that one publish does not lose all its attempts to another client's burst.
+        return call.inTurn(store, turn -> read().thenCompose(attempt -> attempt.publish(turn)))
                 .exceptionallyCompose(failure ->
                         ConfigStore.isConflict(failure) && !isOutdatedUpdate(failure) && attempts < MAX_ATTEMPTS
                                 ? begin()
@@ -210,7 +212,7 @@ final class Publish {
             }
         }
 
-        CompletableFuture<Publication> publish() {
+        CompletableFuture<Publication> publish(Turn turn) {
             conflict().ifPresent(reason -> {
                 throw new InvalidConfigException(reason);
             });
@@ -223,7 +225,7 @@ final class Publish {
             if (parts.isForced()) {
                 return write(new Answers(List.of(), List.of(), store.session().id()), Optional.empty());
             }
-            return ask().thenCompose(answers -> {
+            return turn.awaitUser(ask()).thenCompose(answers -> {
                 requireSoundCanary(answers);
                 ConfigCheck check = decide(answers);
                 if (!check.isAccepted()) {

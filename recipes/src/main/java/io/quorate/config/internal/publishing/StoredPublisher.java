@@ -163,12 +163,16 @@ public final class StoredPublisher implements ConfigPublisher {
 
     @Override
     public CompletableFuture<Boolean> withdrawCanaryAsync() {
-        return later(Effect.CHANGE, "withdrawing the canary of", ConfigStore::withdrawCanary);
+        return later(Effect.CHANGE, "withdrawing the canary of", StoredPublisher::withdrawal);
     }
 
     @Override
     public boolean withdrawCanary() throws InterruptedException {
-        return await(Effect.CHANGE, "withdrawing the canary of", Duration.ZERO, ConfigStore::withdrawCanary);
+        return await(Effect.CHANGE, "withdrawing the canary of", Duration.ZERO, StoredPublisher::withdrawal);
+    }
+
+    private static CompletableFuture<Boolean> withdrawal(ConfigStore store, PublisherCall call) {
+        return call.inTurn(store, turn -> store.withdrawCanary(call));
     }
 
     @Override
@@ -192,16 +196,18 @@ public final class StoredPublisher implements ConfigPublisher {
     }
 
     private Operation<Boolean> deletion(boolean evenIfWatched) {
-        return (store, call) -> store.instances().thenCompose(instances -> {
-            if (!evenIfWatched && !instances.isEmpty()) {
-                throw new InvalidConfigException("configuration '" + name + "' is in use by "
-                        + instances.stream()
-                                .map(entry -> entry.instance().owner())
-                                .toList()
-                        + ", which would restart without it; stop them, or force the deletion");
-            }
-            return store.delete(call);
-        });
+        return (store, call) -> call.inTurn(
+                store,
+                turn -> store.instances().thenCompose(instances -> {
+                    if (!evenIfWatched && !instances.isEmpty()) {
+                        throw new InvalidConfigException("configuration '" + name + "' is in use by "
+                                + instances.stream()
+                                        .map(entry -> entry.instance().owner())
+                                        .toList()
+                                + ", which would restart without it; stop them, or force the deletion");
+                    }
+                    return store.delete(call);
+                }));
     }
 
     @Override
@@ -290,7 +296,10 @@ public final class StoredPublisher implements ConfigPublisher {
         PublisherCall call = new PublisherCall();
         Duration timeout = Durations.capped(context.operationTimeout()).plus(extra);
         Supplier<RuntimeException> onTimeout = () -> {
-            TimeoutExceededException late = new TimeoutExceededException(what, timeout, "the backend did not answer");
+            String reason = call.isQueued()
+                    ? "the backend did not answer, or earlier changes of this client took too long"
+                    : "the backend did not answer";
+            TimeoutExceededException late = new TimeoutExceededException(what, timeout, reason);
             // Ending the call stops further commits, and returns whether an earlier one may have happened.
             return call.end()
                     ? new OutcomeUnknownException(

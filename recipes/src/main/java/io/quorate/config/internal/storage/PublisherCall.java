@@ -7,10 +7,13 @@ import io.quorate.CommitResult;
 import io.quorate.QuorateException;
 import io.quorate.recipe.AuditedAction;
 import io.quorate.recipe.Failures;
+import io.quorate.recipe.UpdateTurns;
+import io.quorate.recipe.UpdateTurns.Turn;
 import io.quorate.spi.Session;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 
 /**
  * One call of a publisher. Once it has ended for its caller, it sends no further commit, and it knows whether one of
@@ -22,6 +25,22 @@ public final class PublisherCall {
 
     /** The commits that were sent, except those that have certainly failed. */
     private final AtomicInteger possible = new AtomicInteger();
+
+    private volatile boolean isQueued;
+
+    /** Runs a read-modify-write of the configuration after the client's earlier ones, unless the call ends first. */
+    public <T> CompletableFuture<T> inTurn(ConfigStore store, Function<Turn, CompletableFuture<T>> change) {
+        isQueued = true;
+        return untilEnd(UpdateTurns.of(store.context()).run(store.keys().head(), turn -> {
+            isQueued = false;
+            return change.apply(turn);
+        }));
+    }
+
+    /** Returns whether the call waits for its turn, or did so when it ended. */
+    public boolean isQueued() {
+        return isQueued;
+    }
 
     /** Ends the call, and returns whether it may have changed anything. If not, it never will. */
     public boolean end() {
