@@ -6,6 +6,7 @@ import io.quorate.remote.internal.request.Renewal;
 import io.quorate.remote.internal.request.Replies;
 import io.quorate.remote.internal.request.SessionContext;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -92,22 +93,34 @@ final class ExpectedRevisions {
     }
 
     private void lookUp(SlottedWrite commit) {
+        // Look up all keys again, so that their observations belong to the same versions of the stripes. The order
+        // keeps the keys of a stripe together if the look-up has to be split.
+        List<Expectation> wanted = required.stream()
+                .sorted(Comparator.comparingInt(expectation -> IncarnationStripes.stripeOf(expectation.path())))
+                .toList();
+        lookUp(commit, wanted, commit::send);
+    }
+
+    /** Reads keys together with their stripes. If the reply is too large, reads one half after the other. */
+    private void lookUp(SlottedWrite commit, List<Expectation> wanted, Runnable then) {
         Set<Integer> stripes = new LinkedHashSet<>();
-        // Look up all keys again, so that their observations belong to the same versions of the stripes.
-        required.forEach(expectation -> stripes.add(IncarnationStripes.stripeOf(expectation.path())));
-        List<Expectation> wanted = new ArrayList<>(required);
+        wanted.forEach(expectation -> stripes.add(IncarnationStripes.stripeOf(expectation.path())));
         List<Op> reads = new ArrayList<>();
         stripes.forEach(stripe -> reads.add(Op.getData(context.stripes().node(stripe))));
         wanted.forEach(expectation -> reads.add(Op.getData(expectation.path())));
         barrier = behindBarrier ? context.renewal().barrier(context.renewal().mark()) : null;
         Renewal.Barrier before = barrier;
         context.requests().multi(commit, reads, (code, results) -> {
-            if (results.isEmpty()) {
+            if (Replies.isTooLarge(code) && wanted.size() > 1) {
+                int half = wanted.size() / 2;
+                lookUp(
+                        commit,
+                        wanted.subList(0, half),
+                        () -> lookUp(commit, wanted.subList(half, wanted.size()), then));
+            } else if (results.isEmpty()) {
                 commit.failNow(Replies.failure(code, "looking up a revision"));
-                return;
-            }
-            if (absorb(commit, new ArrayList<>(stripes), wanted, results, before)) {
-                commit.send();
+            } else if (absorb(commit, new ArrayList<>(stripes), wanted, results, before)) {
+                then.run();
             }
         });
     }

@@ -38,7 +38,7 @@ public final class GetOperation extends ReadOperation<Optional<Entry>> {
 
     @Override
     void request() {
-        context.requests().multi(this, List.of(Op.getData(path)), this::answered);
+        context.callerReads().atOnce(this, List.of(Op.getData(path)), 0, this::answered);
     }
 
     private void answered(Code code, List<OpResult> results) {

@@ -2,7 +2,6 @@ package io.quorate.remote.internal.operation;
 
 import io.quorate.Entry;
 import io.quorate.Key;
-import io.quorate.remote.internal.request.Chunks;
 import io.quorate.remote.internal.request.Dispatcher;
 import io.quorate.remote.internal.request.PathMapping;
 import io.quorate.remote.internal.request.Replies;
@@ -17,9 +16,11 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
+import org.apache.zookeeper.data.Stat;
 
 /**
  * Lists the children of a key.
@@ -76,9 +77,16 @@ public final class ListOperation extends ReadOperation<Listing> {
     }
 
     private void requestChildren(int current) {
-        context.requests().multi(this, List.of(Op.getChildren(path)), (code, results) -> {
+        BiConsumer<Code, List<OpResult>> reply = (code, results) -> {
             if (current == sequence && counts()) {
                 listed(Replies.outcome(code, results), results);
+            }
+        };
+        context.callerReads().atOnce(this, List.of(Op.getChildren(path)), 0, (code, results) -> {
+            if (Replies.isTooLarge(code) && content != Listing.Content.NAMES) {
+                context.requests().children(this, path, reply);
+            } else {
+                reply.accept(code, results);
             }
         });
     }
@@ -92,7 +100,7 @@ public final class ListOperation extends ReadOperation<Listing> {
         if (code != Code.OK) {
             // A server can have its own limit for the size of a reply.
             boolean isTooLarge =
-                    content == Listing.Content.NAMES && (code == Code.BADARGUMENTS || code == Code.MARSHALLINGERROR);
+                    content == Listing.Content.NAMES && (code == Code.BADARGUMENTS || Replies.isTooLarge(code));
             fail(isTooLarge ? Listing.tooManyNames(parent) : Replies.failure(code, "listing " + parent));
             return;
         }
@@ -116,44 +124,25 @@ public final class ListOperation extends ReadOperation<Listing> {
     private void readEntries(List<Key> keys) {
         int current = sequence;
         List<Entry> entries = new ArrayList<>();
-        List<List<String>> chunks =
-                Chunks.of(keys.stream().map(context.paths()::path).toList(), 0, false, context.maxRequestBytes());
-        int[] outstanding = {chunks.size()};
-        if (chunks.isEmpty()) {
-            ordered(entries);
-        }
-        for (List<String> chunk : chunks) {
-            context.requests().multi(this, Chunks.reads(chunk, false), (code, results) -> {
-                if (current != sequence) {
-                    return;
-                }
-                if (results.isEmpty()) {
-                    sequence++;
-                    fail(Replies.failure(code, "listing " + parent));
-                    return;
-                }
-                absorb(chunk, results, entries);
-                if (--outstanding[0] == 0) {
-                    ordered(entries);
-                }
-            });
-        }
+        List<Op> reads =
+                keys.stream().map(context.paths()::path).map(Op::getData).toList();
+        BiConsumer<Op, OpResult> each = (read, found) -> absorb(read.getPath(), found, entries);
+        context.callerReads().inChunks(this, reads, () -> current == sequence, each, code -> {
+            if (code == Code.OK) {
+                ordered(entries);
+            } else {
+                fail(Replies.failure(code, "listing " + parent));
+            }
+        });
     }
 
-    private void absorb(List<String> chunk, List<OpResult> results, List<Entry> entries) {
-        for (int i = 0; i < chunk.size(); i++) {
-            if (results.get(i) instanceof OpResult.GetDataResult found) {
-                String child = chunk.get(i);
-                // Caches the version, which saves a look-up if a commit expects this revision.
-                context.stripes()
-                        .observed(
-                                child,
-                                found.getStat().getMzxid(),
-                                found.getStat().getVersion());
-                context.paths()
-                        .key(child)
-                        .ifPresent(key -> entries.add(PathMapping.entry(key, found.getData(), found.getStat())));
-            }
+    private void absorb(String child, OpResult read, List<Entry> entries) {
+        if (read instanceof OpResult.GetDataResult found) {
+            Stat stat = found.getStat();
+            // Caches the version, which saves a look-up if a commit expects this revision.
+            context.stripes().observed(child, stat.getMzxid(), stat.getVersion());
+            byte[] value = content == Listing.Content.ENTRIES ? found.getData() : null;
+            context.paths().key(child).ifPresent(key -> entries.add(PathMapping.entry(key, value, stat)));
         }
     }
 

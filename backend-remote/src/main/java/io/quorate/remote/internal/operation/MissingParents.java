@@ -10,6 +10,8 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
+import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.OpResult;
 import org.jspecify.annotations.Nullable;
 
@@ -47,28 +49,23 @@ final class MissingParents {
                 ancestors.addAll(PathMapping.ancestors(paths.path(create.key())));
             }
         }
-        List<String> asking = new ArrayList<>(ancestors);
         List<org.apache.zookeeper.Op> reads =
-                asking.stream().map(org.apache.zookeeper.Op::getData).toList();
-        context.requests().multi(write, reads, (code, results) -> {
-            if (results.isEmpty()) {
+                ancestors.stream().map(org.apache.zookeeper.Op::getData).toList();
+        Set<String> found = new HashSet<>();
+        BiConsumer<org.apache.zookeeper.Op, OpResult> each = (read, result) -> {
+            if (!Replies.isNoNode(result)) {
+                found.add(read.getPath());
+            }
+        };
+        context.ownReads().inChunks(write, reads, () -> true, each, code -> {
+            if (code != Code.OK) {
                 write.failNow(Replies.failure(code, "looking up parents"));
                 return;
             }
-            existing = existing(asking, results);
+            existing = found;
             write.send();
         });
         return false;
-    }
-
-    private static Set<String> existing(List<String> asking, List<OpResult> results) {
-        Set<String> found = new HashSet<>();
-        for (int i = 0; i < asking.size(); i++) {
-            if (!Replies.isNoNode(results.get(i))) {
-                found.add(asking.get(i));
-            }
-        }
-        return found;
     }
 
     /** Returns a walk through the changes of the commit, in order. */

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.zookeeper.KeeperException.Code;
@@ -78,6 +79,8 @@ final class SubtreeExport extends PendingOperation implements Export, ServerWatc
     private boolean isSubmitted;
     private boolean isWatching;
     private int largestValue;
+    /** The most changed nodes in one request. It falls when the server refuses a reply as too large. */
+    private int mostAtOnce = Chunks.MOST;
     /** The number of nodes that the walk has skipped because their names are not valid keys. */
     private long omitted;
 
@@ -143,9 +146,10 @@ final class SubtreeExport extends PendingOperation implements Export, ServerWatc
     // The walk.
 
     private void walk() {
-        List<String> paths = firstChunk(unvisited.stream());
+        List<String> paths = firstChunk(unvisited.stream().limit(Chunks.MOST));
         paths.forEach(path -> unvisited.remove());
-        read(paths, nodes -> {
+        readInChunks(Chunks.reads(paths, false), results -> {
+            Map<String, OpResult.GetDataResult> nodes = existing(paths, results);
             List<String> parents = new ArrayList<>();
             nodes.forEach((path, node) -> {
                 if (node.getStat().getNumChildren() > 0) {
@@ -157,20 +161,14 @@ final class SubtreeExport extends PendingOperation implements Export, ServerWatc
     }
 
     private void list(List<String> parents, Runnable then) {
-        if (parents.isEmpty()) {
-            then.run();
-            return;
-        }
-        context.requests().multi(this, parents.stream().map(Op::getChildren).toList(), (code, results) -> {
-            if (isReadable(parents, code, results)) {
-                for (int i = 0; i < parents.size(); i++) {
-                    String parent = parents.get(i);
-                    Replies.children(results.get(i)).stream()
-                            .sorted()
-                            .forEach(name -> visitLater(PathMapping.child(parent, name)));
-                }
-                then.run();
+        readInChunks(parents.stream().map(Op::getChildren).toList(), results -> {
+            for (int i = 0; i < parents.size(); i++) {
+                String parent = parents.get(i);
+                Replies.children(results.get(i)).stream()
+                        .sorted()
+                        .forEach(name -> visitLater(PathMapping.child(parent, name)));
             }
+            then.run();
         });
     }
 
@@ -199,12 +197,12 @@ final class SubtreeExport extends PendingOperation implements Export, ServerWatc
             finish();
             return;
         }
-        List<String> paths =
-                firstChunk(Stream.concat(changed.stream(), busy.stream()).distinct());
+        List<String> paths = firstChunk(
+                Stream.concat(changed.stream(), busy.stream()).distinct().limit(mostAtOnce));
         boolean coversUnread = isAtReply && paths.size() >= changed.size();
         Set<String> unread = coversUnread ? Set.copyOf(changed) : Set.of();
         changedAgain.clear();
-        read(paths, nodes -> {
+        readChanged(paths, nodes -> {
             boolean wasConsistent = coversUnread && Collections.disjoint(unread, changedAgain);
             Collection<String> corrected = wasConsistent ? unread : paths;
             paths.forEach(changed::remove);
@@ -244,25 +242,52 @@ final class SubtreeExport extends PendingOperation implements Export, ServerWatc
     // Requests.
 
     private List<String> firstChunk(Stream<String> paths) {
-        List<String> first = paths.limit(Chunks.MOST).toList();
-        return Chunks.of(first, largestValue, false, context.maxRequestBytes()).get(0);
+        List<String> first = paths.toList();
+        return first.subList(0, Chunks.fitting(first, largestValue, context.maxRequestBytes()));
     }
 
-    /** Reads nodes in one atomic request, and passes on those that exist. */
-    private void read(List<String> paths, Consumer<Map<String, OpResult.GetDataResult>> then) {
-        context.requests().multi(this, Chunks.reads(paths, false), (code, results) -> {
-            if (!isReadable(paths, code, results)) {
-                return;
+    /** Sends reads of different nodes, which need not be atomic, and passes on their results in the same order. */
+    private void readInChunks(List<Op> reads, Consumer<List<OpResult>> then) {
+        List<String> paths = reads.stream().map(Op::getPath).toList();
+        Map<String, OpResult> byPath = new HashMap<>();
+        BiConsumer<Op, OpResult> each = (read, result) -> byPath.put(read.getPath(), result);
+        context.callerReads().inChunks(this, reads, () -> true, each, code -> {
+            List<OpResult> results = code == Code.OK
+                    ? paths.stream()
+                            .map(path -> requireNonNull(byPath.get(path)))
+                            .toList()
+                    : List.of();
+            if (isReadable(paths, code, results)) {
+                then.accept(results);
             }
-            Map<String, OpResult.GetDataResult> nodes = new LinkedHashMap<>();
-            for (int i = 0; i < paths.size(); i++) {
-                if (results.get(i) instanceof OpResult.GetDataResult found) {
-                    largestValue = Math.max(largestValue, found.getStat().getDataLength());
-                    nodes.put(paths.get(i), found);
-                }
-            }
-            then.accept(nodes);
         });
+    }
+
+    /**
+     * Reads changed nodes in one atomic request, and passes on those that exist. If the reply is too large, the
+     * correction begins again with fewer nodes.
+     */
+    private void readChanged(List<String> paths, Consumer<Map<String, OpResult.GetDataResult>> then) {
+        context.requests().multi(this, Chunks.reads(paths, false), (code, results) -> {
+            if (Replies.isTooLarge(code) && paths.size() > 1) {
+                mostAtOnce = paths.size() / 2;
+                correct(true);
+            } else if (isReadable(paths, code, results)) {
+                mostAtOnce = Math.min(Chunks.MOST, mostAtOnce + 1);
+                then.accept(existing(paths, results));
+            }
+        });
+    }
+
+    private Map<String, OpResult.GetDataResult> existing(List<String> paths, List<OpResult> results) {
+        Map<String, OpResult.GetDataResult> nodes = new LinkedHashMap<>();
+        for (int i = 0; i < paths.size(); i++) {
+            if (results.get(i) instanceof OpResult.GetDataResult found) {
+                largestValue = Math.max(largestValue, found.getStat().getDataLength());
+                nodes.put(paths.get(i), found);
+            }
+        }
+        return nodes;
     }
 
     private boolean isReadable(List<String> paths, Code code, List<OpResult> results) {

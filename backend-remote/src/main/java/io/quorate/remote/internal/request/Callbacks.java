@@ -143,6 +143,11 @@ public final class Callbacks {
             received(rc);
         }
 
+        /** Returns this callback for a listing, whose method has the same erasure as another one. */
+        AsyncCallback.ChildrenCallback forChildren() {
+            return (code, path, context, names) -> processResult(code, context, names);
+        }
+
         private void received(int rc) {
             this.rc = rc;
             pass(handler, this);

@@ -53,6 +53,11 @@ public abstract class PendingOperation {
         return false;
     }
 
+    /** Returns whether the replies on a connection are void, because the operation is done or about to start over. */
+    final boolean ignoresReplies(long epoch) {
+        return done || (startsOver() && resendEpoch == epoch);
+    }
+
     /** Completes the operation because the session has ended. */
     public abstract void end(QuorateException cause);
 

@@ -33,6 +33,11 @@ public final class Replies {
         return code(result) == Code.NONODE;
     }
 
+    /** Returns whether the server has refused a read because of the size of its reply, as an embedded quorum does. */
+    public static boolean isTooLarge(Code code) {
+        return code == Code.MARSHALLINGERROR;
+    }
+
     /** Returns the names of the children that a result lists; none if it is a failure. */
     public static List<String> children(OpResult result) {
         return result instanceof OpResult.GetChildrenResult listed ? listed.getChildren() : List.of();

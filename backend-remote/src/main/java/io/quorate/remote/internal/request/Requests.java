@@ -88,11 +88,16 @@ public final class Requests {
      * @param reply receives one result per operation, or no results and the reason why the request as a whole failed
      */
     public void multi(PendingOperation op, List<Op> ops, BiConsumer<Code, List<OpResult>> reply) {
+        multi(op, ops, reply, () -> {});
+    }
+
+    /** Also runs an action when the request is no longer in flight, even if its reply is void or lost. */
+    void multi(PendingOperation op, List<Op> ops, BiConsumer<Code, List<OpResult>> reply, Runnable afterwards) {
         long epoch = dispatcher.epoch();
         int bytes = RequestLimit.size(ops);
         Code admission = limit.admit(bytes);
         if (admission != Code.OK) {
-            refuseInOrder(op, admission, code -> reply.accept(code, List.of()));
+            refuseInOrder(op, admission, code -> reply.accept(code, List.of()), afterwards);
             return;
         }
         Consumer<Reply> handler = answer -> {
@@ -101,15 +106,18 @@ public final class Requests {
             }
             List<OpResult> results = answer.results();
             deliver(op, epoch, answer.code(), code -> reply.accept(results.isEmpty() ? code : Code.OK, results));
+            afterwards.run();
         };
         zooKeeper.multi(ops, callbacks.reply(handler), null);
     }
 
     /** Sends a small read in the place of a request, so that its refusal arrives in the order of the replies. */
-    private void refuseInOrder(PendingOperation op, Code refusal, Consumer<Code> reply) {
+    private void refuseInOrder(PendingOperation op, Code refusal, Consumer<Code> reply, Runnable afterwards) {
         long epoch = dispatcher.epoch();
-        Consumer<Reply> handler =
-                answer -> deliver(op, epoch, answer.code() == Code.CONNECTIONLOSS ? answer.code() : refusal, reply);
+        Consumer<Reply> handler = answer -> {
+            deliver(op, epoch, answer.code() == Code.CONNECTIONLOSS ? answer.code() : refusal, reply);
+            afterwards.run();
+        };
         zooKeeper.exists("/", false, callbacks.reply(handler), null);
     }
 
@@ -148,6 +156,22 @@ public final class Requests {
      */
     void setData(PendingOperation op, String path, byte[] data, BiConsumer<Code, Stat> reply) {
         zooKeeper.setData(path, data, -1, callback(op, answer -> reply.accept(answer.code(), answer.stat())), null);
+    }
+
+    /**
+     * Lists a node outside of a multi request. The port of an embedded quorum allows a larger reply for this.
+     *
+     * @param reply receives the same as from {@link #multi}
+     */
+    public void children(PendingOperation op, String path, BiConsumer<Code, List<OpResult>> reply) {
+        Consumer<Reply> handler = answer -> {
+            switch (answer.code()) {
+                case OK -> reply.accept(Code.OK, List.of(new OpResult.GetChildrenResult(answer.paths())));
+                case NONODE -> reply.accept(Code.OK, List.of(new OpResult.ErrorResult(Code.NONODE.intValue())));
+                default -> reply.accept(answer.code(), List.of());
+            }
+        };
+        zooKeeper.getChildren(path, false, callback(op, handler).forChildren(), null);
     }
 
     /** Reads the number of a node's children; 0 if the node is missing or the server refuses. */
@@ -216,10 +240,7 @@ public final class Requests {
 
     private void deliver(PendingOperation op, long epoch, Code received, Consumer<Code> reply) {
         deliver(epoch, received, code -> {
-            // resendEpoch equals the epoch, the number of the connection, while resendLater() pauses. An operation that
-            // will start over then ignores the remaining replies to its last attempt.
-            boolean isVoid = op.done || (op.startsOver() && op.resendEpoch == epoch);
-            if (isVoid) {
+            if (op.ignoresReplies(epoch)) {
                 return;
             }
             if (code == Code.THROTTLEDOP) {

@@ -8,6 +8,10 @@ import io.quorate.spi.kit.SessionEventLoop;
 /**
  * The parts of one session that its operations and watches share. Only the session's event loop may use them, unless a
  * method says otherwise.
+ *
+ * @param callerReads the window for the reads that callers have asked for
+ * @param ownReads the window for the reads of watches and commits. It is separate because the results of commits and
+ *     tickets wait for these reads
  */
 public record SessionContext(
         SessionId id,
@@ -19,6 +23,8 @@ public record SessionContext(
         SessionEventLoop eventLoop,
         Dispatcher dispatcher,
         Requests requests,
+        ReadWindow callerReads,
+        ReadWindow ownReads,
         Renewal renewal,
         SlotPool slots,
         Removals removals,
@@ -43,6 +49,8 @@ public record SessionContext(
                 eventLoop,
                 dispatcher,
                 requests,
+                callerReads,
+                ownReads,
                 renewal,
                 slots,
                 removals,

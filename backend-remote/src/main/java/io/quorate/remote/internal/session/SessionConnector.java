@@ -15,6 +15,7 @@ import io.quorate.remote.internal.request.IncarnationStripes;
 import io.quorate.remote.internal.request.Layout;
 import io.quorate.remote.internal.request.OwnedPaths;
 import io.quorate.remote.internal.request.PathMapping;
+import io.quorate.remote.internal.request.ReadWindow;
 import io.quorate.remote.internal.request.Removals;
 import io.quorate.remote.internal.request.Renewal;
 import io.quorate.remote.internal.request.Requests;
@@ -297,6 +298,8 @@ public final class SessionConnector {
                 eventLoop,
                 dispatcher,
                 requests,
+                new ReadWindow(requests, dispatcher, config.maxRequestBytes()),
+                new ReadWindow(requests, dispatcher, config.maxRequestBytes()),
                 new Renewal(
                         layout,
                         stripes,

@@ -6,6 +6,7 @@ import io.quorate.QuorateException;
 import io.quorate.remote.internal.request.Chunks;
 import io.quorate.remote.internal.request.PathMapping;
 import io.quorate.remote.internal.request.PendingOperation;
+import io.quorate.remote.internal.request.ReadWindow;
 import io.quorate.remote.internal.request.Renewal;
 import io.quorate.remote.internal.request.Replies;
 import io.quorate.remote.internal.request.SessionContext;
@@ -13,15 +14,16 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
+import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  * state, in one atomic request. An event that arrives before the reply is covered by it if its node is part of the
  * request. Permanent writers therefore cannot starve the reader while the nodes that they change fit into one request.
  * A listener can also name {@linkplain Listener#companions companions}, which are read along. The events of one commit
- * arrive one by one, and the request then covers those that are still under way.
+ * arrive one by one, and the request then covers those that are still under way. If all these nodes do not fit into one
+ * request, only those with an unread event are read again.
  *
  * <p>The revision of the state is the largest zxid of all changes in events and nodes. A node also contains the zxid of
  * the last deletion below it, which is the only trace of entries that were deleted before the watch was set. Confined
@@ -85,6 +88,7 @@ public final class SubtreeReader {
 
     private final SessionContext context;
     private final PendingOperation owner;
+    private final ReadWindow window;
     private final Listener listener;
     private final String root;
     private final boolean deep;
@@ -110,11 +114,14 @@ public final class SubtreeReader {
     private boolean settling;
     private boolean zxidsMissing;
 
-    /** The number of requests without a reply. */
+    /** The number of reads that have not ended. */
     private int outstanding;
 
     /** Changes with each load and stop, which voids the replies to earlier requests. */
     private int sequence;
+
+    /** The most nodes in one atomic request. It falls when the server refuses a reply as too large. */
+    private int mostAtOnce = Chunks.MOST;
 
     private int largestValue;
     private long revision;
@@ -122,6 +129,7 @@ public final class SubtreeReader {
     public SubtreeReader(SessionContext context, PendingOperation owner, String root, boolean deep, Listener listener) {
         this.context = context;
         this.owner = owner;
+        this.window = owner.isLasting() ? context.ownReads() : context.callerReads();
         this.root = root;
         this.deep = deep;
         this.listener = listener;
@@ -193,6 +201,7 @@ public final class SubtreeReader {
         Map<String, Optional<Entry>> state = new HashMap<>(fresh);
         boolean everything = whole;
         whole = false;
+        mostAtOnce = Chunks.MOST;
         covered = Set.of();
         fresh.clear();
         announced.clear();
@@ -200,30 +209,76 @@ public final class SubtreeReader {
     }
 
     private void readAgain() {
-        stale.clear();
         if (zxidsMissing) {
             // The events of an old server or client have no zxid. The revision of a barrier replaces them.
             barrier = context.renewal().barrier(context.renewal().mark());
         }
         Set<String> paths = new LinkedHashSet<>(announced);
         paths.addAll(listener.companions());
-        List<List<String>> chunks = read(List.copyOf(paths), Part.DATA);
-        covered = chunks.size() == 1 ? paths : Set.of();
+        if (!fitsOneRequest(paths)) {
+            paths = new LinkedHashSet<>(stale);
+        }
+        stale.clear();
+        if (fitsOneRequest(paths)) {
+            covered = paths;
+            readAtOnce(List.copyOf(paths));
+        } else {
+            covered = Set.of();
+            read(List.copyOf(paths), Part.DATA);
+        }
     }
 
-    private List<List<String>> read(List<String> paths, Part part) {
+    private boolean fitsOneRequest(Set<String> paths) {
+        return paths.size() <= mostAtOnce
+                && Chunks.fitting(paths, largestValue, context.maxRequestBytes()) == paths.size();
+    }
+
+    private void readAtOnce(List<String> paths) {
         int current = sequence;
-        List<List<String>> chunks =
-                Chunks.of(paths, largestValue, part == Part.DATA_AND_CHILDREN, context.maxRequestBytes());
-        outstanding += chunks.size();
-        for (List<String> chunk : chunks) {
-            context.requests().multi(owner, requests(chunk, part), (code, results) -> {
-                if (current == sequence) {
-                    answered(chunk, part, code, results);
+        outstanding++;
+        window.atOnce(owner, requests(paths, Part.DATA), (long) paths.size() * largestValue, (code, results) -> {
+            if (current != sequence) {
+                return;
+            }
+            outstanding--;
+            if (Replies.isTooLarge(code) && paths.size() > 1) {
+                mostAtOnce = paths.size() / 2;
+                paths.stream().filter(announced::contains).forEach(stale::add);
+            } else if (results.isEmpty()) {
+                unreadable(code, root);
+                return;
+            }
+            for (int i = 0; i < results.size(); i++) {
+                if (!node(paths.get(i), results.get(i))) {
+                    return;
                 }
-            });
-        }
-        return chunks;
+            }
+            settle();
+        });
+    }
+
+    private void read(List<String> paths, Part part) {
+        int current = sequence;
+        outstanding++;
+        List<String> parents = new ArrayList<>();
+        List<String> next = new ArrayList<>();
+        BiConsumer<Op, OpResult> each = (read, result) -> {
+            String path = read.getPath();
+            if (read.getType() == ZooDefs.OpCode.getChildren) {
+                // If the node has been deleted, its event has arrived or will arrive.
+                Replies.children(result).forEach(name -> child(path, name, next));
+            } else if (node(path, result) && part == Part.DATA_THEN_CHILDREN && hasChildren(result)) {
+                parents.add(path);
+            }
+        };
+        window.inChunks(owner, requests(paths, part), () -> current == sequence, each, code -> {
+            outstanding--;
+            if (code == Code.OK) {
+                descend(parents, next);
+            } else {
+                unreadable(code, root);
+            }
+        });
     }
 
     private static List<Op> requests(List<String> chunk, Part part) {
@@ -232,31 +287,8 @@ public final class SubtreeReader {
                 : Chunks.reads(chunk, part == Part.DATA_AND_CHILDREN);
     }
 
-    private void answered(List<String> chunk, Part part, Code code, List<OpResult> results) {
-        outstanding--;
-        if (results.isEmpty()) {
-            unreadable(code, root);
-            return;
-        }
-        List<String> parents = new ArrayList<>();
-        List<String> next = new ArrayList<>();
-        Iterator<OpResult> each = results.iterator();
-        for (String path : chunk) {
-            if (part != Part.CHILDREN) {
-                OpResult data = each.next();
-                if (!node(path, data)) {
-                    return;
-                }
-                if (part == Part.DATA_THEN_CHILDREN && hasChildren(data)) {
-                    parents.add(path);
-                }
-            }
-            // If the node has been deleted, its event has arrived or will arrive.
-            if ((part == Part.CHILDREN || part == Part.DATA_AND_CHILDREN)
-                    && each.next() instanceof OpResult.GetChildrenResult children) {
-                children.getChildren().forEach(name -> child(path, name, next));
-            }
-        }
+    /** Lists the nodes that have children, and reads the children that were listed. */
+    private void descend(List<String> parents, List<String> next) {
         if (!parents.isEmpty()) {
             read(parents, Part.CHILDREN);
         }
