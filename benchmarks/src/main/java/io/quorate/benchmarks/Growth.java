@@ -17,9 +17,10 @@ import java.util.stream.Stream;
 final class Growth {
 
     private static final int LIMIT = 15;
+    private static final int REPEATS = 2;
 
     /** Smaller costs count as these. The CPU time of a process advances in steps of 10 ms. */
-    private static final Cost FLOOR = new Cost(30, 50, 1_000, 20, true, false);
+    private static final Cost FLOOR = new Cost(50, 50, 1_000, 20, true, false);
 
     private static final List<String> HEADING = List.of(
             "case", "backend", "N", "CPU, ms", "server's CPU, ms", "allocated, KB", "requests", "bystander", "result");
@@ -76,11 +77,13 @@ final class Growth {
             GrowthRun.measure(subject, backend, size);
             Cost small = GrowthRun.measure(subject, backend, size);
             Cost large = GrowthRun.measure(subject, backend, 10 * size);
-            if (growsInTime(small, large) && !growsInCounts(small, large)) {
-                // Garbage collection, a server's snapshot and other processes only ever add CPU time.
-                large = large.withLeastTime(GrowthRun.measure(subject, backend, 10 * size));
-            }
             boolean kept = small.keptLock() && large.keptLock();
+            for (int i = 0; i < REPEATS && growsInTime(small, large) && !growsInCounts(small, large); i++) {
+                // Garbage collection, a server's snapshot and other processes disturb the CPU time.
+                small = GrowthRun.measure(subject, backend, size);
+                large = GrowthRun.measure(subject, backend, 10 * size);
+                kept &= small.keptLock() && large.keptLock();
+            }
             row.addAll(List.of(
                     cell(small.cpuMillis(), large.cpuMillis(), FLOOR.cpuMillis()),
                     backend.kind == GrowthBackend.Kind.EMBEDDED

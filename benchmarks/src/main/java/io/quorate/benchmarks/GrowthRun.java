@@ -41,18 +41,7 @@ final class GrowthRun {
     private static final Duration SESSION_TIMEOUT = Duration.ofSeconds(6);
 
     /** The costs of a run. The CPU time and the allocations are those of this process. */
-    record Cost(long cpuMillis, long serverMillis, long kilobytes, long requests, boolean keptLock, boolean refused) {
-
-        Cost withLeastTime(Cost other) {
-            return new Cost(
-                    Math.min(cpuMillis, other.cpuMillis),
-                    Math.min(serverMillis, other.serverMillis),
-                    kilobytes,
-                    requests,
-                    keptLock && other.keptLock,
-                    refused);
-        }
-    }
+    record Cost(long cpuMillis, long serverMillis, long kilobytes, long requests, boolean keptLock, boolean refused) {}
 
     private final GrowthBackend backend;
     private final String namespace;
@@ -74,7 +63,8 @@ final class GrowthRun {
             throws ExecutionException, InterruptedException {
         GrowthRun run = new GrowthRun(backend);
         FutureTask<Cost> task = new FutureTask<>(() -> run.costOf(subject, size));
-        new Thread(task, "growth-" + subject.name()).start();
+        Thread thread = new Thread(task, "growth-" + subject.name());
+        thread.start();
         try {
             return task.get(LIMIT_SECONDS, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
@@ -83,6 +73,8 @@ final class GrowthRun {
             throw new ExecutionException("size " + size + " failed", e.getCause());
         } finally {
             task.cancel(true);
+            // A closing client waits for the leases of threads that are still alive.
+            thread.join(1_000);
             CompletableFuture.allOf(
                             run.clients.stream().map(Quorate::closeAsync).toArray(CompletableFuture<?>[]::new))
                     .orTimeout(LIMIT_SECONDS, TimeUnit.SECONDS)
