@@ -34,6 +34,9 @@ final class QueuesProjection implements Projection<SortedMap<String, QueueView>>
     /** The setting of each queue, by name. */
     private final Map<String, Entry> known = new HashMap<>();
 
+    /** The queues that differ from {@link #latest}. */
+    private Set<Key> changed = new HashSet<>();
+
     private SortedMap<String, QueueView> latest = empty();
 
     /**
@@ -55,7 +58,12 @@ final class QueuesProjection implements Projection<SortedMap<String, QueueView>>
 
     @Override
     public SortedMap<String, QueueView> apply(WatchBatch batch) {
-        Set<Key> changed = new HashSet<>();
+        collect(batch);
+        return state();
+    }
+
+    /** Applies a batch without building the state. */
+    void collect(WatchBatch batch) {
         if (batch.initial()) {
             changed.addAll(tickets.keySet());
             tickets.clear();
@@ -64,10 +72,35 @@ final class QueuesProjection implements Projection<SortedMap<String, QueueView>>
         for (WatchBatch.Change change : batch.changes()) {
             changedBy(change).ifPresent(changed::add);
         }
-        if (!changed.isEmpty()) {
+    }
+
+    /** Returns whether a batch has changed a queue since the last call of {@link #state()}. */
+    boolean hasChanged() {
+        return !changed.isEmpty();
+    }
+
+    /** Returns the number of queues and tickets that the next call of {@link #state()} visits. */
+    int sizeOfNextState() {
+        int size = latest.size();
+        for (Key queue : changed) {
+            OrderedTickets<Entry> below = tickets.get(queue);
+            size += below == null ? 0 : below.size();
+        }
+        return size;
+    }
+
+    /** Returns the last result of {@link #state()}. */
+    SortedMap<String, QueueView> previousState() {
+        return latest;
+    }
+
+    /** Returns the state after the collected batches. */
+    SortedMap<String, QueueView> state() {
+        if (hasChanged()) {
             SortedMap<String, QueueView> next = new TreeMap<>(latest);
             changed.forEach(queue -> nameOf(queues, queue).ifPresent(name -> update(next, queue, name)));
             latest = Collections.unmodifiableSortedMap(next);
+            changed = new HashSet<>();
         }
         return latest;
     }

@@ -10,7 +10,6 @@ import io.quorate.Watcher;
 import io.quorate.lease.Lease.LossCause;
 import io.quorate.lease.Lease.SuspensionPolicy;
 import io.quorate.recipe.AuditedAction;
-import io.quorate.recipe.CachingWatcher;
 import io.quorate.recipe.CallSession;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeHost;
@@ -123,7 +122,8 @@ public class WaitQueue implements Acquirable<LockLease>, Contended {
     }
 
     /**
-     * Watches the holders and waiters of all queues of one kind, by their names. For tools.
+     * Watches the holders and waiters of all queues of one kind, by their names. For tools. With hundreds of queues or
+     * tickets, a change appears after a delay of about 0.1 ms for each of them.
      *
      * @param root the key above all names of this kind of recipe
      * @throws io.quorate.SessionClosedException if the client is closed
@@ -146,8 +146,7 @@ public class WaitQueue implements Acquirable<LockLease>, Contended {
         while (!settings.startsWith(common)) {
             common = common.parent().orElseThrow();
         }
-        return CachingWatcher.start(
-                host, "queues below", common.toString(), common, new QueuesProjection(root, settings, rule));
+        return QueuesWatcher.start(host, common, new QueuesProjection(root, settings, rule));
     }
 
     // ---- acquiring
