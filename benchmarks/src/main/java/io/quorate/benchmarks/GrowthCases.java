@@ -68,6 +68,7 @@ final class GrowthCases {
 
     static final List<Case> ALL = List.of(
             // The sizes are those on the embedded quorum, quorate serve, ZooKeeper and PostgreSQL.
+            // N lies above the thresholds up to which a step gets dearer, such as the 20 revisions of a history.
             // The commands come first, because they survey the namespaces that earlier runs have left.
             new Case("command-apply", 0, 1_000, 0, 1_000, GrowthCases::commandApply),
             new Case("command-history", 0, 5, 5, 5, GrowthCases::commandHistory),
@@ -78,9 +79,9 @@ final class GrowthCases {
             new Case("lock-names", 1_000, 200, 200, 100, (run, q, n) -> holdAtOnce(n, i -> q.lock("name-" + i))),
             new Case("lock-waiters", 1_000, 50, 50, 30, (run, q, n) -> takeInTurn(n, q.lock("one"))),
             new Case("multi-lock", 100, 0, 100, 0, GrowthCases::multiLock),
-            new Case("read-locks", 1_000, 100, 100, 50, GrowthCases::readLocks),
+            new Case("read-locks", 1_000, 100, 100, 200, GrowthCases::readLocks),
             new Case("readers-and-writers", 500, 0, 40, 30, GrowthCases::readersAndWriters),
-            new Case("semaphore-admits", 1_000, 200, 200, 100, GrowthCases::semaphoreAdmits),
+            new Case("semaphore-admits", 1_000, 0, 1_000, 100, GrowthCases::semaphoreAdmits),
             new Case("semaphore-waiters", 500, 0, 50, 30, (run, q, n) -> takeInTurn(n, q.semaphore("few", 5))),
             new Case("latch-names", 500, 0, 100, 50, GrowthCases::latchNames),
             new Case("latch-candidates", 300, 0, 30, 20, GrowthCases::latchCandidates),
@@ -106,7 +107,7 @@ final class GrowthCases {
             new Case("config-history", 15, 10, 15, 10, GrowthCases::configHistory),
             new Case("config-watchers", 100, 0, 20, 10, GrowthCases::configWatchers),
             new Case("config-names", 200, 0, 20, 10, GrowthCases::configNames),
-            new Case("publish-async", 30, 0, 15, 10, GrowthCases::publishAsync));
+            new Case("publish-async", 100, 0, 60, 60, GrowthCases::publishAsync));
 
     private GrowthCases() {}
 
