@@ -1,5 +1,6 @@
 package io.quorate.group;
 
+import io.quorate.internal.PersistentMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -15,7 +16,7 @@ public record GroupSnapshot(long revision, List<GroupMember> members) {
 
     /** Copies the list. */
     public GroupSnapshot {
-        members = List.copyOf(members);
+        members = PersistentMap.copyOf(members);
     }
 
     /** Returns the number of members. */

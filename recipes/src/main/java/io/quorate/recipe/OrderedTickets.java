@@ -3,10 +3,9 @@ package io.quorate.recipe;
 import io.quorate.Entry;
 import io.quorate.ForAuthors;
 import io.quorate.Key;
+import io.quorate.internal.PersistentMap;
 import io.quorate.spi.TicketName;
 import io.quorate.spi.WatchBatch;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,13 +28,8 @@ public final class OrderedTickets<T> {
     /** The revisions at which the tickets were created. No two tickets of a queue share one. */
     private final Map<Key, Long> created = new HashMap<>();
 
-    /**
-     * The same revisions, in order, and beside each its ticket. Lists, because they are copied far more often than
-     * changed.
-     */
-    private final List<Long> revisions = new ArrayList<>();
-
-    private final List<T> tickets = new ArrayList<>();
+    /** The tickets by these revisions. */
+    private PersistentMap<Long, T> tickets = PersistentMap.empty();
 
     /** Creates an empty list. */
     public OrderedTickets(Key queue, Function<Entry, T> reader) {
@@ -63,8 +57,7 @@ public final class OrderedTickets<T> {
     /** Forgets all tickets, because a batch with the whole state follows. */
     public void clear() {
         created.clear();
-        revisions.clear();
-        tickets.clear();
+        tickets = PersistentMap.empty();
     }
 
     private boolean put(Entry entry) {
@@ -74,37 +67,24 @@ public final class OrderedTickets<T> {
         }
         T ticket = reader.apply(entry);
         Long before = created.put(key, entry.createRevision());
-        if (before != null && before == entry.createRevision()) {
-            tickets.set(Collections.binarySearch(revisions, before), ticket);
-            return true;
-        }
         if (before != null) {
-            removeAt(before);
+            tickets = tickets.without(before);
         }
-        // A new ticket is the last one, but a first batch comes in the order of the keys.
-        int index = -1 - Collections.binarySearch(revisions, entry.createRevision());
-        revisions.add(index, entry.createRevision());
-        tickets.add(index, ticket);
+        tickets = tickets.with(entry.createRevision(), ticket);
         return true;
     }
 
     private boolean remove(Key key) {
         Long before = created.remove(key);
         if (before != null) {
-            removeAt(before);
+            tickets = tickets.without(before);
         }
         return before != null;
     }
 
-    private void removeAt(long revision) {
-        int index = Collections.binarySearch(revisions, revision);
-        revisions.remove(index);
-        tickets.remove(index);
-    }
-
-    /** Returns the tickets. */
+    /** Returns the tickets as an immutable list, in constant time. */
     public List<T> list() {
-        return List.copyOf(tickets);
+        return tickets.values();
     }
 
     /** Returns the number of tickets. */
@@ -114,6 +94,8 @@ public final class OrderedTickets<T> {
 
     /** Returns the first ticket. */
     public Optional<T> first() {
-        return tickets.isEmpty() ? Optional.empty() : Optional.of(tickets.get(0));
+        return tickets.isEmpty()
+                ? Optional.empty()
+                : Optional.of(tickets.values().get(0));
     }
 }

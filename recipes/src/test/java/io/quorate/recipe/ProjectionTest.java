@@ -6,6 +6,7 @@ import io.quorate.Bytes;
 import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.SessionId;
+import io.quorate.group.Membership;
 import io.quorate.spi.TicketName;
 import io.quorate.spi.WatchBatch;
 import io.quorate.spi.WatchBatch.Change;
@@ -80,6 +81,12 @@ final class ProjectionTest {
     void changeOfAnEntryDoesNotCopyTheOthers() {
         assertThat(bytesToFollow(3_000, Projection.entries()))
                 .isLessThan(15 * bytesToFollow(300, Projection.entries()));
+    }
+
+    @Test
+    void newMemberOfAGroupDoesNotCopyTheOthers() {
+        assertThat(bytesToFollow(10_000, Membership.projection(A)))
+                .isLessThan(15 * bytesToFollow(1_000, Membership.projection(A)));
     }
 
     /** Returns the bytes that a projection allocates while tickets appear one after another. */

@@ -160,7 +160,7 @@ public enum RecipeBug {
     /** A member does not join again after its session has expired. */
     MEMBER_JOINS_ONCE(Source.REJOINING, "log.info(\"{} lost its entry, and joins again\", what); join();", ""),
     /** A group keeps its old members when a new session reads it again. */
-    GROUP_KEEPS_FORMER_MEMBERS(Source.TICKETS, "created.clear(); revisions.clear(); tickets.clear();", ""),
+    GROUP_KEEPS_FORMER_MEMBERS(Source.TICKETS, "created.clear(); tickets = PersistentMap.empty();", ""),
     /** A watcher ends with the session on which it began. */
     WATCHER_ENDS_WITH_ITS_SESSION(
             Source.FEED,
