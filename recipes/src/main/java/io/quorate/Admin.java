@@ -360,7 +360,8 @@ public final class Admin implements RecipeHost {
     /**
      * Watches the holders and waiters of all locks, all read-write locks, all semaphores or all leaderships. The state
      * maps the names of those that a client holds or waits for. The backend reports each acquisition and each release
-     * while the watcher is open.
+     * while the watcher is open. With hundreds of names or waiters, a change appears after a delay of about 0.1 ms for
+     * each of them.
      *
      * <p>Scheduled jobs have a queue as well: the holder is the instance that starts the next run, and the waiters are
      * the others.

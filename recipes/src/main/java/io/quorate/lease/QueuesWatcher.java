@@ -10,6 +10,7 @@ import io.quorate.spi.WatchBatch;
 import java.time.Duration;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -27,6 +28,9 @@ final class QueuesWatcher extends CachingWatcher<SortedMap<String, QueueView>> {
 
     private final Timer timer;
 
+    /** Whether the rule threw after the last pause. Only a batch can report that, and have the queues read again. */
+    private boolean hasFailed;
+
     private QueuesWatcher(RecipeHost host, Key root, Pacing pacing) {
         super(host, "queues below", root.toString(), root, pacing);
         this.timer = new Timer(context(), serialExecutor());
@@ -36,6 +40,7 @@ final class QueuesWatcher extends CachingWatcher<SortedMap<String, QueueView>> {
         Pacing pacing = new Pacing(projection);
         QueuesWatcher watcher = new QueuesWatcher(host, root, pacing);
         pacing.onPause = pause -> watcher.timer.set(pause, () -> watcher.resume(pacing));
+        pacing.mayPause = () -> watcher.isConnected() && !watcher.hasFailed;
         watcher.begin();
         return watcher;
     }
@@ -43,8 +48,15 @@ final class QueuesWatcher extends CachingWatcher<SortedMap<String, QueueView>> {
     private void resume(Pacing pacing) {
         pacing.isPausing = false;
         if (pacing.queues.hasChanged()) {
+            hasFailed = true;
             publish(pacing.queues.state());
+            hasFailed = false;
         }
+    }
+
+    @Override
+    protected void adopt(SortedMap<String, QueueView> state) {
+        hasFailed = false;
     }
 
     @Override
@@ -53,11 +65,15 @@ final class QueuesWatcher extends CachingWatcher<SortedMap<String, QueueView>> {
         return super.onClose();
     }
 
-    /** Returns the previous state during a pause. The first batch of a session never waits. */
+    /**
+     * Returns the previous state during a pause. The first batch of a session or a connection never waits, because the
+     * watcher counts as up to date after it.
+     */
     private static final class Pacing implements Projection<SortedMap<String, QueueView>> {
 
         private final QueuesProjection queues;
         private Consumer<Duration> onPause = pause -> {};
+        private BooleanSupplier mayPause = () -> false;
         private boolean isPausing;
 
         Pacing(QueuesProjection queues) {
@@ -72,7 +88,7 @@ final class QueuesWatcher extends CachingWatcher<SortedMap<String, QueueView>> {
         @Override
         public SortedMap<String, QueueView> apply(WatchBatch batch) {
             queues.collect(batch);
-            if (batch.initial() || (!isPausing && queues.sizeOfNextState() <= SMALL)) {
+            if (batch.initial() || !mayPause.getAsBoolean() || (!isPausing && queues.sizeOfNextState() <= SMALL)) {
                 return queues.state();
             }
             if (!isPausing && queues.hasChanged()) {
