@@ -46,7 +46,8 @@ import java.util.stream.Collectors;
  *
  * <p>Many threads and processes may publish at the same time. If two updates {@linkplain ConfigUpdate#ifRevision
  * require} the same current revision, only one of them can replace that revision, and the other fails. One client's
- * changes of a configuration take turns. A publish whose check takes more than a second lets the next one begin.
+ * changes of a configuration take turns. A publish whose check takes more than a second lets the next one begin. A
+ * rollback or a forced update goes before the changes that still wait, so those are applied on top of it.
  *
  * <p>The blocking methods wait at most for the client's operation timeout. If you call them from an event loop thread,
  * they throw {@link IllegalStateException}. Futures complete on the client's callback executor.

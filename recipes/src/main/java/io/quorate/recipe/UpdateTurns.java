@@ -30,6 +30,9 @@ import org.slf4j.Logger;
  * the user's code is <i>overtaken</i> after a second, or after a tenth of the operation timeout if that is shorter.
  * This time halves with each overtaken update that is still running, so that any number of them delay the queue only
  * briefly. An update that waits for the backend keeps its turn, because the next one would be no faster.
+ *
+ * <p>Two kinds of update do not keep the order: one that {@linkplain Turn#goFirst goes first}, and one whose caller is
+ * {@linkplain Turn#endsWithin about to give up}.
  */
 @ForAuthors
 public final class UpdateTurns {
@@ -41,6 +44,9 @@ public final class UpdateTurns {
 
     private final RecipeContext context;
     private final long patienceNanos;
+
+    /** An update that has less time left will probably waste its turn. */
+    private final Duration enoughTime;
 
     /** Guards the state of all lines and turns. No future is completed under it. */
     private final ReentrantLock lock = new ReentrantLock();
@@ -54,6 +60,7 @@ public final class UpdateTurns {
         this.context = context;
         this.patienceNanos =
                 Math.min(LONGEST_PATIENCE.toNanos(), TimeUnit.NANOSECONDS.convert(context.operationTimeout()) / 10);
+        this.enoughTime = context.operationTimeout().dividedBy(10);
     }
 
     /** Returns the turns of a client. */
@@ -82,9 +89,9 @@ public final class UpdateTurns {
         });
     }
 
-    /** Runs an update in its turn. Cancelling the result gives up the turn, and cancels the update. */
-    public <T extends @Nullable Object> CompletableFuture<T> run(Key key, Function<Turn, CompletableFuture<T>> update) {
-        Turn turn = take(key);
+    /** Runs an update in its turn, and closes the turn. Cancelling the result cancels the update. */
+    public static <T extends @Nullable Object> CompletableFuture<T> run(
+            Turn turn, Function<Turn, CompletableFuture<T>> update) {
         CompletableFuture<T> result = new CompletableFuture<>();
         result.whenComplete((value, failure) -> turn.close());
         turn.granted
@@ -154,6 +161,10 @@ public final class UpdateTurns {
 
         private final Key key;
         private final Set<Turn> waiting = new LinkedHashSet<>();
+
+        /** The waiting updates that go first. */
+        private final Set<Turn> urgent = new LinkedHashSet<>();
+
         private final Set<Turn> overtaken = new HashSet<>();
 
         /** The threads that run an update of this line, or block in it. */
@@ -172,14 +183,28 @@ public final class UpdateTurns {
         /** Makes the next update the holder, and returns it. Call it under the lock. */
         @Nullable
         Turn advance() {
-            Turn next = waiting.isEmpty() ? null : waiting.iterator().next();
+            Turn next = choose(urgent.isEmpty() ? waiting : urgent);
             holder = next;
             if (next == null) {
                 lines.remove(key, this);
             } else {
-                waiting.remove(next);
+                leave(next);
             }
             return next;
+        }
+
+        private @Nullable Turn choose(Set<Turn> turns) {
+            for (Turn turn : turns) {
+                if (turn.hasEnoughTime()) {
+                    return turn;
+                }
+            }
+            return turns.isEmpty() ? null : turns.iterator().next();
+        }
+
+        void leave(Turn turn) {
+            waiting.remove(turn);
+            urgent.remove(turn);
         }
 
         /** Begins an update. In an outage, all waiting updates share one attempt to open a session, and its failure. */
@@ -199,6 +224,7 @@ public final class UpdateTurns {
             runLocked(() -> {
                 failed.addAll(waiting);
                 waiting.clear();
+                urgent.clear();
             });
             failed.forEach(turn -> turn.granted.completeExceptionally(failure));
         }
@@ -211,6 +237,7 @@ public final class UpdateTurns {
         private final CompletableFuture<Boolean> granted = new CompletableFuture<>();
         private @Nullable Thread thread;
         private @Nullable Subscription timer;
+        private @Nullable Supplier<Duration> timeLeft;
 
         /** Identifies the current wait for the user's code, so that a late timer has no effect; 0 if there is none. */
         private long userWait;
@@ -233,6 +260,27 @@ public final class UpdateTurns {
         /** Completes when the update may begin. Fails if the client is closed, or cannot open a session. */
         public CompletableFuture<Boolean> granted() {
             return granted;
+        }
+
+        /** Puts the update before the waiting ones, except those that go first too. */
+        public void goFirst() {
+            runLocked(() -> {
+                if (line.waiting.contains(this)) {
+                    line.urgent.add(this);
+                }
+            });
+        }
+
+        /**
+         * Tells how long the caller still waits. In the last tenth of the operation timeout, the update lets those pass
+         * that have more time. Otherwise an overloaded queue would give each turn to an update that cannot finish.
+         */
+        public void endsWithin(Supplier<Duration> left) {
+            runLocked(() -> timeLeft = left);
+        }
+
+        private boolean hasEnoughTime() {
+            return timeLeft == null || timeLeft.get().compareTo(enoughTime) >= 0;
         }
 
         /** Returns whether the update has lost its turn. It then needs a new one for its next attempt. */
@@ -274,7 +322,7 @@ public final class UpdateTurns {
             Turn next = locked(() -> {
                 endUserWait();
                 runsOn(null);
-                line.waiting.remove(this);
+                line.leave(this);
                 line.overtaken.remove(this);
                 return equals(line.holder) ? line.advance() : null;
             });

@@ -133,7 +133,7 @@ final class Additions {
 
     private void beginBatch() {
         CompletableFuture<@Nullable Void> batch = takesTurns
-                ? UpdateTurns.of(context).run(key, turn -> context.call(this::runBatch))
+                ? UpdateTurns.run(UpdateTurns.of(context).take(key), turn -> context.call(this::runBatch))
                 : context.call(this::runBatch);
         batch.whenComplete((done, failure) -> {
             if (failure != null) {

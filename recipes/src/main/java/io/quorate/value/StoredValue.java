@@ -164,6 +164,7 @@ class StoredValue<T> implements AtomicValue<T> {
         while (true) {
             try (Turn turn = UpdateTurns.of(context).takeForThisThread(key)) {
                 if (!turn.granted().isDone() || turn.granted().isCompletedExceptionally()) {
+                    turn.endsWithin(() -> left(begun));
                     context.await(
                             left(begun),
                             turn::granted,

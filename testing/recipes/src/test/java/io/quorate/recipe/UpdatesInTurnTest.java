@@ -205,6 +205,25 @@ final class UpdatesInTurnTest extends ModelClients {
         first.cancel(false);
     }
 
+    @Test
+    void callerWithLittleTimeLeftLetsOthersPass() {
+        Quorate client = open("a");
+        UpdateTurns turns = UpdateTurns.of(client.context());
+        UpdateTurns.Turn holder = turns.take(KEY);
+        UpdateTurns.Turn late = turns.take(KEY);
+        late.endsWithin(() -> Duration.ofMillis(100));
+        UpdateTurns.Turn fresh = turns.take(KEY);
+        fresh.endsWithin(() -> Duration.ofSeconds(2));
+
+        holder.close();
+        await(fresh.granted());
+        assertThat(late.granted()).isNotDone();
+
+        fresh.close();
+        await(late.granted());
+        late.close();
+    }
+
     // ---- configurations
 
     @Test
@@ -238,6 +257,34 @@ final class UpdatesInTurnTest extends ModelClients {
         assertThat(publisher.publish(key(2).force()).revision()).isEqualTo(2);
 
         assertThat(checked.cancel(false)).isTrue();
+    }
+
+    @Test
+    void forcedPublishAndRollbackDoNotWaitForAQueueOfChecks() throws InterruptedException {
+        ConfigPublisher publisher = publisherWithSilentInstance();
+        Duration tooShortToBeOvertaken = Duration.ofMillis(900);
+        var checked = times(30, i -> publisher.publishAsync(key(i).checkWithin(tooShortToBeOvertaken)));
+
+        publisher.publish(key(100).force());
+        publisher.publish(ConfigUpdate.rollbackTo(1).checkWithin(tooShortToBeOvertaken));
+
+        assertThat(checked.get(5)).isNotDone();
+        checked.forEach(this::await);
+    }
+
+    @Test
+    void blockingPublishWithLittleTimeLeftWastesNoTurn() {
+        ConfigPublisher publisher = publisherWithSilentInstance();
+        ConfigUpdate update = key(1).checkWithin(Duration.ofMillis(900));
+        var earlier = times(11, i -> publisher.publishAsync(update));
+        List<CompletableFuture<Publication>> later = new ArrayList<>();
+        time().after(Duration.ofSeconds(1), () -> later.add(publisher.publishAsync(update)));
+
+        // Its turn would come after about 10 of its 10.9 seconds.
+        assertThatThrownBy(() -> publisher.publish(update)).hasMessageContaining("earlier changes of this client");
+
+        earlier.forEach(this::await);
+        assertThat(await(later.get(0)).revision()).isEqualTo(13);
     }
 
     // ---- short forms

@@ -77,8 +77,9 @@ final class Publish {
     /** Checks the update unless it is forced, and publishes it. */
     CompletableFuture<Publication> begin() {
         attempts++;
+        boolean isUrgent = parts.isForced() || parts.base() == UpdateParts.Base.HISTORY;
         // Each attempt queues again, so that one publish does not lose all its attempts to another client's burst.
-        return call.inTurn(store, turn -> read().thenCompose(attempt -> attempt.publish(turn)))
+        return call.inTurn(store, isUrgent, turn -> read().thenCompose(attempt -> attempt.publish(turn)))
                 .exceptionallyCompose(failure ->
                         ConfigStore.isConflict(failure) && !isOutdatedUpdate(failure) && attempts < MAX_ATTEMPTS
                                 ? begin()

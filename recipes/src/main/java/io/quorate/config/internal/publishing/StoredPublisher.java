@@ -295,6 +295,8 @@ public final class StoredPublisher implements ConfigPublisher {
     private <R> R await(String what, Duration extra, Operation<R> operation) throws InterruptedException {
         PublisherCall call = new PublisherCall();
         Duration timeout = Durations.capped(context.operationTimeout()).plus(extra);
+        long begun = context.ticker().nanos();
+        call.endsWithin(() -> timeout.minusNanos(context.ticker().nanos() - begun));
         Supplier<RuntimeException> onTimeout = () -> {
             String reason = call.isQueued()
                     ? "the backend did not answer, or earlier changes of this client took too long"

@@ -10,10 +10,13 @@ import io.quorate.recipe.Failures;
 import io.quorate.recipe.UpdateTurns;
 import io.quorate.recipe.UpdateTurns.Turn;
 import io.quorate.spi.Session;
+import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One call of a publisher. Once it has ended for its caller, it sends no further commit, and it knows whether one of
@@ -27,13 +30,33 @@ public final class PublisherCall {
     private final AtomicInteger possible = new AtomicInteger();
 
     private volatile boolean isQueued;
+    private volatile @Nullable Supplier<Duration> timeLeft;
+
+    /** Tells how long a blocking caller still waits. */
+    public void endsWithin(Supplier<Duration> left) {
+        timeLeft = left;
+    }
 
     /** Runs a read-modify-write of the configuration after the client's earlier ones, unless the call ends first. */
     public <T> CompletableFuture<T> inTurn(ConfigStore store, Function<Turn, CompletableFuture<T>> change) {
+        return inTurn(store, /* goesFirst= */ false, change);
+    }
+
+    /** Runs a read-modify-write in its turn. If it goes first, it passes the client's changes that still wait. */
+    public <T> CompletableFuture<T> inTurn(
+            ConfigStore store, boolean goesFirst, Function<Turn, CompletableFuture<T>> change) {
         isQueued = true;
-        return untilEnd(UpdateTurns.of(store.context()).run(store.keys().head(), turn -> {
+        Turn turn = UpdateTurns.of(store.context()).take(store.keys().head());
+        Supplier<Duration> left = timeLeft;
+        if (left != null) {
+            turn.endsWithin(left);
+        }
+        if (goesFirst) {
+            turn.goFirst();
+        }
+        return untilEnd(UpdateTurns.run(turn, granted -> {
             isQueued = false;
-            return change.apply(turn);
+            return change.apply(granted);
         }));
     }
 
