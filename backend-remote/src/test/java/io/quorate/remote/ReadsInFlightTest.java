@@ -13,6 +13,7 @@ import io.quorate.remote.testing.ZooKeeperServers;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
+import io.quorate.spi.Snapshot;
 import io.quorate.spi.Watch;
 import io.quorate.support.Gate;
 import java.util.ArrayList;
@@ -125,6 +126,21 @@ final class ReadsInFlightTest {
     }
 
     @Test
+    void waitingSnapshotPrecedesALaterWriteOfItsKey() {
+        Key other = Key.of("other");
+
+        Snapshot snapshot = together(() -> {
+            CompletableFuture<Void> reads = many(i -> session.get(other, Read.ANY));
+            CompletableFuture<Snapshot> earlier = session.snapshot(KEY);
+            CompletableFuture<?> write =
+                    session.commit(Commit.builder().delete(KEY).build());
+            return CompletableFuture.allOf(reads, write).thenCompose(all -> earlier);
+        });
+
+        assertThat(snapshot.entries()).extracting(Entry::value).containsExactly(FIRST);
+    }
+
+    @Test
     void ticketDoesNotWaitForAllReads() {
         Key queue = Key.of("queue");
         fixture.await(session.enqueue(queue, "x", null));
@@ -168,5 +184,30 @@ final class ReadsInFlightTest {
                 .map(frame -> frame.paths().size())
                 .toList();
         assertThat(nodes).containsExactly(1, 64, 64, 34, 34, 4);
+    }
+
+    @Test
+    void fewLargeValuesDoNotSlowTheReadOfManySmallOnes() throws Exception {
+        for (int i = 0; i < 4; i++) {
+            Commit.Builder commit = Commit.builder().create(KEY.child("large" + i), Bytes.of(new byte[500_000]));
+            fixture.await(session.commit(commit.build()));
+        }
+        for (int i = 0; i < 20; i++) {
+            Commit.Builder commit = Commit.builder();
+            for (int j = 0; j < 100; j++) {
+                commit.create(KEY.child("n" + i + "-" + j), FIRST);
+            }
+            fixture.await(session.commit(commit.build()));
+        }
+
+        Counts counts = fixture.proxy(session)
+                .measure(() -> assertThat(fixture.await(session.list(KEY, Listing.Content.ENTRIES, Read.ANY))
+                                .entries())
+                        .hasSize(2_004));
+
+        assertThat(counts.requestFrames().stream()
+                        .filter(frame -> frame.op() == Operation.MULTI_READ)
+                        .count())
+                .isLessThan(40);
     }
 }

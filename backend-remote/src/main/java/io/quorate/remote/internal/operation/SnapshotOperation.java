@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.zookeeper.KeeperException.Code;
 
 /**
@@ -36,6 +37,12 @@ public final class SnapshotOperation extends ReadOperation<Snapshot>
         this.prefix = prefix;
         this.path = context.paths().path(prefix);
         this.subtree = new SubtreeReader(context, this, path, true, this);
+    }
+
+    /** Holds back later writes of the key, which could pass the snapshot while it waits in the window. */
+    @Override
+    public Set<String> reads() {
+        return Set.of(path);
     }
 
     @Override

@@ -135,6 +135,19 @@ public final class ReadWindow {
         return largest;
     }
 
+    /** Returns the mean size of the values, so that a few large ones do not slow the read of many small ones. */
+    private static int meanValue(List<OpResult> results) {
+        long bytes = 0;
+        int values = 0;
+        for (OpResult result : results) {
+            if (result instanceof OpResult.GetDataResult found) {
+                bytes += found.getStat().getDataLength();
+                values++;
+            }
+        }
+        return (int) (bytes / Math.max(1, values));
+    }
+
     /** A read of one operation on one connection. After a reconnection, the operation begins another one. */
     private abstract class Job {
 
@@ -184,7 +197,7 @@ public final class ReadWindow {
         private int missing;
         private boolean hasFailed;
 
-        /** The size of the largest value that the job has read; 0 before the first reply. */
+        /** The mean size of the values in recent replies; 0 before the first. It rises at once, and falls slowly. */
         private int valueBytes;
 
         /** The most operations in one request. A refusal lowers it, and each success raises it a little. */
@@ -261,7 +274,7 @@ public final class ReadWindow {
             if (!isCurrent()) {
                 return;
             }
-            valueBytes = Math.max(Math.max(valueBytes, MIN_VALUE_BYTES), largestValue(results));
+            valueBytes = Math.max(Math.max(valueBytes - valueBytes / 4, MIN_VALUE_BYTES), meanValue(results));
             mostOps = Math.min(Chunks.MOST, mostOps + 1);
             missing -= results.size();
             hasFailed = results.isEmpty();
