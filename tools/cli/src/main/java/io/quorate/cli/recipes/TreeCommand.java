@@ -5,6 +5,7 @@ import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.cli.connect.Subcommand;
+import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeKeys;
 import io.quorate.spi.Listing;
@@ -14,14 +15,14 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeSet;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -32,6 +33,8 @@ import picocli.CommandLine.Parameters;
         description =
                 "Lists the entries below a key, with their sizes. Values are not shown, because they may be secrets.")
 public final class TreeCommand extends Subcommand implements Callable<Integer> {
+
+    private static final int READS_AT_ONCE = 32;
 
     @Parameters(
             arity = "0..1",
@@ -73,21 +76,33 @@ public final class TreeCommand extends Subcommand implements Callable<Integer> {
         }
     }
 
-    /** Reads the first children by name, one at a time because each may be large. Returns them in creation order. */
+    /** Reads the first children by name, a few at a time because each may be large. Returns them in creation order. */
     private static List<Entry> children(RecipeContext context, Key parent, int most) throws InterruptedException {
         Listing listing = read(context, session -> RecipeKeys.list(session, parent, Read.SYNCED));
+        List<Key> keys = listing.keys().stream().sorted().toList();
         List<Entry> children = new ArrayList<>();
-        Iterator<Key> keys = new TreeSet<>(listing.keys()).iterator();
-        while (keys.hasNext() && children.size() < most) {
-            Key key = keys.next();
-            try {
-                read(context, session -> session.get(key, Read.ANY)).ifPresent(children::add);
-            } catch (AccessDeniedException e) {
-                // Another program's node must not hide its neighbours.
-            }
+        int next = 0;
+        while (next < keys.size() && children.size() < most) {
+            int count = Math.min(READS_AT_ONCE, Math.min(keys.size() - next, most - children.size()));
+            List<Key> some = keys.subList(next, next + count);
+            children.addAll(read(context, session -> entries(session, some)));
+            next += count;
         }
         children.sort(Comparator.comparingLong(Entry::createRevision));
         return children;
+    }
+
+    private static CompletableFuture<List<Entry>> entries(Session session, List<Key> keys) {
+        CompletableFuture<Stream<Entry>> all = CompletableFuture.completedFuture(Stream.empty());
+        for (Key key : keys) {
+            // Another program's node must not hide its neighbours.
+            CompletableFuture<Optional<Entry>> entry = session.get(key, Read.ANY)
+                    .exceptionallyCompose(failure -> Failures.cause(failure) instanceof AccessDeniedException
+                            ? CompletableFuture.completedFuture(Optional.empty())
+                            : CompletableFuture.failedFuture(failure));
+            all = all.thenCombine(entry, (earlier, found) -> Stream.concat(earlier, found.stream()));
+        }
+        return all.thenApply(Stream::toList);
     }
 
     private static <T> T read(RecipeContext context, Function<Session, CompletableFuture<T>> request)
