@@ -23,6 +23,7 @@ public final class PostgresOptions {
     private final Duration connectionTimeout;
     private final Duration pollInterval;
     private final boolean losslessFailover;
+    private final boolean flushLocks;
 
     private PostgresOptions(Builder from) {
         this.schema = from.schema;
@@ -30,6 +31,7 @@ public final class PostgresOptions {
         this.connectionTimeout = from.connectionTimeout;
         this.pollInterval = from.pollInterval;
         this.losslessFailover = from.losslessFailover;
+        this.flushLocks = from.flushLocks;
     }
 
     /** Returns a builder with the defaults. */
@@ -57,6 +59,10 @@ public final class PostgresOptions {
         return losslessFailover;
     }
 
+    boolean flushLocks() {
+        return flushLocks;
+    }
+
     /**
      * Collects options. A setter throws {@link IllegalArgumentException} for a value outside its range. Not
      * thread-safe.
@@ -68,6 +74,7 @@ public final class PostgresOptions {
         private Duration connectionTimeout = Duration.ofSeconds(5);
         private Duration pollInterval = Duration.ofMillis(50);
         private boolean losslessFailover;
+        private boolean flushLocks = true;
 
         private Builder() {}
 
@@ -134,8 +141,33 @@ public final class PostgresOptions {
             return this;
         }
 
-        /** Returns the options. */
+        /**
+         * Sets whether taking and releasing a lock waits until the server has flushed its log. The default is true. Set
+         * it to false if a flush is slow, as with a network disk or a synchronous standby, and your locks are short and
+         * frequent. The option also covers permits and leaderships. All other writes are flushed either way.
+         *
+         * <p>False has a price. <b>A crash of the server pauses the writes of all clients for a session timeout, and a
+         * busy instance loses its session</b>, with all its locks and leaderships. The pause lets the locks expire that
+         * the crash may have lost. A clean restart costs nothing extra.
+         *
+         * <p>False cannot be combined with {@link #losslessFailover}. Amazon Aurora refuses a session with it, because
+         * Quorate cannot detect a crash there.
+         */
+        public Builder flushLocks(boolean flush) {
+            this.flushLocks = flush;
+            return this;
+        }
+
+        /**
+         * Returns the options.
+         *
+         * @throws IllegalArgumentException if {@code flushLocks} is false and {@code losslessFailover} is true
+         */
         public PostgresOptions build() {
+            if (!flushLocks && losslessFailover) {
+                throw new IllegalArgumentException("flushLocks=false cannot be combined with losslessFailover=true,"
+                        + " because a failover can lose a lock that was not flushed; remove one of the two");
+            }
             return new PostgresOptions(this);
         }
     }
