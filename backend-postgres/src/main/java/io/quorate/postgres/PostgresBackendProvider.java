@@ -16,10 +16,10 @@ import java.util.Set;
  * {@code passwordFile} names, which is read for each connection; else from the environment variable {@code PGPASSWORD};
  * else from PostgreSQL's password file {@code .pgpass}.
  *
- * <p>The parameters {@code schema}, {@code createSchema}, {@code connectionTimeout}, {@code pollInterval} and
- * {@code losslessFailover} set the {@link PostgresOptions}. The driver gets {@code user}, {@code sslmode},
- * {@code sslrootcert}, {@code sslcert} and {@code sslkey}. For any other setting, create a {@link PostgresBackend} on a
- * data source.
+ * <p>The parameters {@code schema}, {@code createSchema}, {@code connectionTimeout}, {@code pollInterval},
+ * {@code losslessFailover} and {@code flushLocks} set the {@link PostgresOptions}. The driver gets {@code user},
+ * {@code sslmode}, {@code sslrootcert}, {@code sslcert} and {@code sslkey}. For any other setting, create a
+ * {@link PostgresBackend} on a data source.
  *
  * <p>The environment variables with which {@code psql} protects a connection, such as {@code PGSSLMODE} and
  * {@code PGSSLROOTCERT}, apply unless the URI sets the same parameter. If the driver cannot give a protection that a

@@ -118,6 +118,7 @@ final class PostgresUri {
             case "connectionTimeout" -> builder.connectionTimeout(BackendText.duration(name, value));
             case "pollInterval" -> builder.pollInterval(BackendText.duration(name, value));
             case "losslessFailover" -> builder.losslessFailover(flag(name, value));
+            case "flushLocks" -> builder.flushLocks(flag(name, value));
             case "user" -> dataSource.setUser(value);
             case "passwordFile" -> dataSource.passwordFile = readableFile(value).toString();
             case "sslmode" -> {
@@ -132,7 +133,7 @@ final class PostgresUri {
             case "password", "sslpassword" -> throw new IllegalArgumentException(PASSWORD_ADVICE);
             default ->
                 throw new IllegalArgumentException("a parameter is unknown; known are connectionTimeout, createSchema,"
-                        + " losslessFailover, passwordFile, pollInterval, schema, sslcert, sslkey,"
+                        + " flushLocks, losslessFailover, passwordFile, pollInterval, schema, sslcert, sslkey,"
                         + " sslmode, sslrootcert and user");
         }
     }

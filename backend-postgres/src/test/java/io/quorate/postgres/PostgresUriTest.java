@@ -55,6 +55,14 @@ final class PostgresUriTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"'', true", "?flushLocks=true&losslessFailover=true, true", "?flushLocks=false, false"})
+    void locksAreFlushedUnlessTheUriSaysOtherwise(String query, boolean flushes) {
+        URI uri = URI.create("postgresql://one/shop" + query);
+
+        assertThat(new PostgresUri(uri, name -> null).options().flushLocks()).isEqualTo(flushes);
+    }
+
+    @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             postgresql://app:hunter2@one/shop | PGPASSWORD
             postgresql://app:hunter2@x@one/shop | PGPASSWORD
@@ -67,6 +75,8 @@ final class PostgresUriTest {
             postgresql://one/shop?passwordFile=hunter2 | can read
             postgresql://one/shop?sslmode=hunter2 | verify-full
             postgresql://one/shop?createSchema=hunter2 | true or false
+            postgresql://one/shop?flushLocks=hunter2 | true or false
+            postgresql://one/shop?flushLocks=false&losslessFailover=true | remove one of the two
             postgresql://one/shop?pollInterval=hunter2 | a duration
             postgresql://one/shop?connectionTimeout=1ms | between
             postgresql://one:0/shop | a port

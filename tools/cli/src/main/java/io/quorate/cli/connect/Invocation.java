@@ -249,7 +249,7 @@ public abstract class Invocation implements Runnable {
                     + " for example postgresql://app@localhost/shop or zookeeper://localhost:2181/shop");
         }
         Uris.refuseMember(uri);
-        return createsSchema ? uri : Uris.existing(uri);
+        return Uris.flushing(createsSchema ? uri : Uris.existing(uri));
     }
 
     private Quorate.Builder builder() {

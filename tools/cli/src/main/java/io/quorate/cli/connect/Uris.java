@@ -5,7 +5,10 @@ import java.io.File;
 import java.net.URI;
 import java.nio.file.Path;
 
-/** Keeps a mistaken URI from creating a schema, nodes or a directory, and from starting a member. */
+/**
+ * Adapts a URI to the command. Keeps a mistaken one from creating a schema, nodes or a directory, and from starting a
+ * member.
+ */
 public final class Uris {
 
     private Uris() {}
@@ -45,6 +48,14 @@ public final class Uris {
     /** Returns a URI whose sessions create no ZooKeeper node before they write. */
     public static String deferringSetup(String uri) {
         return uri.matches("(?i)zookeeper:.*") ? withDefault(uri, "deferSetup", true) : uri;
+    }
+
+    /**
+     * Returns a URI whose locks are flushed. The command gains nothing from {@code flushLocks=false}, and its long
+     * session timeout would lengthen the pause after a crash of PostgreSQL.
+     */
+    public static String flushing(String uri) {
+        return uri.replaceFirst("(?<=[?&])flushLocks=false(?=&|$)", "flushLocks=true");
     }
 
     private static String withDefault(String uri, String parameter, boolean value) {

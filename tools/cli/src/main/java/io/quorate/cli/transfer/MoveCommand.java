@@ -64,7 +64,7 @@ public final class MoveCommand extends Subcommand implements Callable<Integer> {
         BackupOptions options = target.addTo(transfer.options(dialog)).build();
         TransferDialog.checkSourceExists(parent, options);
         RestoreResult result = given.isEmpty()
-                ? backups.move(to, options)
+                ? backups.move(Uris.flushing(to), options)
                 : backups.move(parent.backend(to, given), to.replaceFirst("\\?.*", ""), options);
         TargetOptions.print(result, dialog, parent.output());
     }
@@ -76,7 +76,7 @@ public final class MoveCommand extends Subcommand implements Callable<Integer> {
             cancelled = Backups.of(quorate.admin()).cancelMove();
             dialog.say("note: a target stays closed until you also give --to");
         } else {
-            String uri = Uris.deferringSetup(Uris.existing(to));
+            String uri = Uris.deferringSetup(Uris.existing(Uris.flushing(to)));
             try (Backend backend = given.isEmpty() ? Backends.create(uri) : parent.backend(uri, given)) {
                 dialog.say("target: "
                         + Place.nameOf(

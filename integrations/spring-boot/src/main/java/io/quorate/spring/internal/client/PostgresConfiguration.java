@@ -103,14 +103,22 @@ public class PostgresConfiguration {
     public static PostgresOptions optionsOf(QuorateProperties.Postgres postgres) {
         PostgresOptions.Builder options = PostgresOptions.builder()
                 .createSchema(postgres.createSchema())
-                .losslessFailover(postgres.losslessFailover());
+                .losslessFailover(postgres.losslessFailover())
+                .flushLocks(postgres.flushLocks());
         try {
             options.schema(postgres.schema());
         } catch (IllegalArgumentException e) {
             throw new StartException(
                     "Quorate cannot use this schema: " + e.getMessage(), "Correct quorate.postgres.schema.", e);
         }
-        return options.build();
+        try {
+            return options.build();
+        } catch (IllegalArgumentException e) {
+            throw new StartException(
+                    "Quorate cannot use these settings: " + e.getMessage(),
+                    "Remove quorate.postgres.flush-locks or quorate.postgres.lossless-failover.",
+                    e);
+        }
     }
 
     /** Lazy, so that only an application that uses it fails to start on another backend. */
@@ -154,7 +162,8 @@ public class PostgresConfiguration {
             QuorateProperties.Postgres postgres = properties.postgres();
             return PostgresBackend.create(
                     dataSource,
-                    optionsOf(new QuorateProperties.Postgres(postgres.schema(), false, postgres.losslessFailover())));
+                    optionsOf(new QuorateProperties.Postgres(
+                            postgres.schema(), false, postgres.losslessFailover(), postgres.flushLocks())));
         }
     }
 
