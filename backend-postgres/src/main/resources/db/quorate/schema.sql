@@ -17,7 +17,8 @@
 -- is not above one that is older than its timeout, it has been silent for that long, whatever the server's clock says.
 --
 -- Epochs. After a promotion or a restore, confirmed writes may be missing. A new epoch then continues with larger
--- revisions, and holds writes back until every lease that the former server granted has run out.
+-- revisions, and holds writes back until every lease that the former server granted has run out. So it does after a
+-- crash, if a session has asked that its tickets do not wait for the disk.
 
 -- Variables name their types with pg_catalog. The server resolves these once for each connection, so a caller could
 -- otherwise slip in a temporary type whose checks then run with the owner's rights.
@@ -25,8 +26,8 @@
 do $script$
 declare
     -- Rises with each change of any part of this script.
-    v_version constant int := 3;
-    -- The last version that changed a table.
+    v_version constant int := 4;
+    -- The last version that changed a table which clients use, or which a publication can include.
     v_tables_version constant int := 1;
     -- The oldest version whose clients these routines serve.
     v_oldest_client constant int := 1;
@@ -85,6 +86,13 @@ if v_changes_tables then
     -- Clients lock the head before other tables, so they wait here without holding one.
     lock quorate.head;
 \ir migrations.sql
+end if;
+if v_installed < 4 then
+    -- Has a row, which a crash or a promotion removes, because the table is unlogged. A clean restart keeps it. The row
+    -- can limit the quarantine of the epoch that the crash has begun.
+    create unlogged table quorate.crash_marker (epoch_stamp bigint, pause_ms int)
+    with (autovacuum_vacuum_scale_factor = 0, autovacuum_vacuum_threshold = 500, vacuum_truncate = false);
+    create index on quorate.crash_marker (epoch_stamp);
 end if;
 
 -- The versions whose clients the schema can serve. The last one is its own.

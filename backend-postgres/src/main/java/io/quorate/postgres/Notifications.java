@@ -49,7 +49,7 @@ final class Notifications {
     private final Database database;
     private final Connections connections;
     private final PollSchedule polls;
-    private final String channel = "quorate_" + UUID.randomUUID().toString().replace("-", "");
+    private final String channel;
     private final Map<SessionId, Subscriber> subscribers = new ConcurrentHashMap<>();
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition unused = lock.newCondition();
@@ -64,6 +64,9 @@ final class Notifications {
     private long usedNanos;
 
     Notifications(Database database, Connections connections) {
+        // The server reads the option from the name, which each session stores; see quorate.flushes_locks.
+        this.channel = "quorate_" + UUID.randomUUID().toString().replace("-", "")
+                + (database.options().flushLocks() ? "" : "_unflushed");
         this.database = database;
         this.connections = connections;
         this.polls = new PollSchedule(database.ticker(), database.options().pollInterval());

@@ -113,7 +113,7 @@ final class OperatorQueries {
         if (isStandby) {
             alerts.add("the server is a standby; connect to the primary");
         } else if (isQuarantined) {
-            alerts.add("after a failover or a restore, writes wait for " + row.getInt("longest_timeout_ms")
+            alerts.add("after a failover, a crash or a restore, writes wait for " + row.getInt("longest_timeout_ms")
                     + " ms, until all leases of the former server have run out");
         }
         alerts.addAll(List.of((String[]) row.getArray("obstacles").getArray()));

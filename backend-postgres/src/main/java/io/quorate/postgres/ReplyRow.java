@@ -28,15 +28,15 @@ import org.jspecify.annotations.Nullable;
  * column would cost the server time, so it has only one, with an array of pairs:
  *
  * <pre>
- * REVISION LONGEST_TIMEOUT IS_QUARANTINED STAMP IS_SERVED ORIGIN EPOCH_STAMP    the results, separated by semicolons
- * POSITION CREATED MODIFIED OWNER CREATED_AT KEY                                the value
+ * REVISION LONGEST_TIMEOUT IS_QUARANTINED STAMP IS_SERVED ORIGIN EPOCH_STAMP FLUSH   the results, between semicolons
+ * POSITION CREATED MODIFIED OWNER CREATED_AT KEY                                     the value
  * ...
  * </pre>
  *
  * <p>An entry belongs to the read with a position from 1, or to the changes at 0. A removed one has only its key. In
  * place of its value, a removed ticket has the key of the first ticket that is left in its queue. The changes are those
  * of the session's watches. IS_SERVED is false if the server has only renewed the session, and has postponed the
- * exchange.
+ * exchange. FLUSH is {@code off} if the commit has not waited for the disk, and is missing otherwise.
  *
  * @param stamp the rising number that the server gave to this renewal of the session
  * @param longestTimeout the longest timeout of any session
@@ -84,8 +84,10 @@ record ReplyRow(
         String[] state = new String(lines[0][0], UTF_8).split(" ", -1);
         long revision = Long.parseLong(state[0]);
         boolean isServed = state[4].equals("t") && !onlyRenews;
+        boolean isFlushed = state.length == 7;
         Exchange.Reply reply = isServed
-                ? new Exchange.Reply(revision, results(lines[0][1], exchange), reads, changes, firstTickets, false)
+                ? new Exchange.Reply(
+                        revision, results(lines[0][1], exchange), reads, changes, firstTickets, false, isFlushed)
                 : Exchange.Reply.postponed(revision, changes);
         return Optional.of(new ReplyRow(
                 reply,

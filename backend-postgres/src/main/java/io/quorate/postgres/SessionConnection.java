@@ -21,6 +21,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -64,9 +65,9 @@ final class SessionConnection implements StoreConnection, Notifications.Subscrib
      * The stamp (a rising number from the server) of the last confirmed renewal. A server that does not know it has
      * lost commits.
      */
-    private long stamp;
+    private volatile long stamp;
 
-    /** When the last confirmed renewal was sent. */
+    /** When the last renewal was sent that has reached the disk. */
     private long renewalNanos;
     /** When the last reply arrived. */
     private long replyNanos;
@@ -179,6 +180,13 @@ final class SessionConnection implements StoreConnection, Notifications.Subscrib
         return origin;
     }
 
+    /**
+     * Returns the id and the newest stamp, with which a fence notices a lost grant; nothing if each grant is flushed.
+     */
+    LongStream unflushedState() {
+        return database.options().flushLocks() ? LongStream.empty() : LongStream.of(id.value(), stamp);
+    }
+
     @Override
     public Exchange.Reply exchange(Exchange exchange) {
         watched.addAll(exchange.watched());
@@ -203,7 +211,9 @@ final class SessionConnection implements StoreConnection, Notifications.Subscrib
         if (exchange.maintenance() || stamps.isEmpty()) {
             stamps.add(row.stamp(), row.longestTimeout());
         }
-        renewalNanos = sentNanos;
+        if (row.reply().renews()) {
+            renewalNanos = sentNanos;
+        }
         replyNanos = database.ticker().nanos();
         stamp = row.stamp();
         origin = row.origin();

@@ -5,22 +5,24 @@ if v_installed = 0 then
     alter table quorate.fences enable always trigger fence;
 
     create trigger single_head before insert on quorate.head for each row execute function quorate.keep_single_head();
-
-    declare
-        v_table pg_catalog.name;
-    begin
-        foreach v_table in array '{head, sessions, session_ids, entries, watches, changes}'::name[] loop
-            execute format('
-                create trigger filter_delete before delete on quorate.%1$I
-                for each row when (%2$s) execute function quorate.filter_delete();
-                create trigger save_rows before truncate on quorate.%1$I
-                when (%2$s) execute function quorate.filter_truncate();
-                create trigger return_rows after truncate on quorate.%1$I
-                when (%2$s) execute function quorate.filter_truncate();
-                alter table quorate.%1$I enable always trigger filter_delete, enable always trigger save_rows,
-                    enable always trigger return_rows',
-                -- Quorate's own routines run with this path.
-                v_table, $$current_setting('search_path') <> 'pg_catalog, pg_own_routine, pg_temp'$$);
-        end loop;
-    end;
 end if;
+
+declare
+    v_table pg_catalog.name;
+begin
+    foreach v_table in array '{head, sessions, session_ids, entries, watches, changes, crash_marker}'::name[] loop
+        continue when exists (select from pg_trigger
+            where tgrelid = format('quorate.%I', v_table)::regclass and tgname = 'filter_delete');
+        execute format('
+            create trigger filter_delete before delete on quorate.%1$I
+            for each row when (%2$s) execute function quorate.filter_delete();
+            create trigger save_rows before truncate on quorate.%1$I
+            when (%2$s) execute function quorate.filter_truncate();
+            create trigger return_rows after truncate on quorate.%1$I
+            when (%2$s) execute function quorate.filter_truncate();
+            alter table quorate.%1$I enable always trigger filter_delete, enable always trigger save_rows,
+                enable always trigger return_rows',
+            -- Quorate's own routines run with this path.
+            v_table, $$current_setting('search_path') <> 'pg_catalog, pg_own_routine, pg_temp'$$);
+    end loop;
+end;

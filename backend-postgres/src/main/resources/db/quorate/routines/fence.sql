@@ -1,5 +1,18 @@
+-- Returns whether a crash or a failover has lost the commit that gave a stamp to a session. A stamp that is only newer
+-- than the caller's snapshot is not lost.
+create or replace function quorate.has_lost(p_session bigint, p_stamp bigint) returns boolean language plpgsql as $$
+begin
+    return exists (
+        select from quorate.session(p_session), quorate.current_head
+        where lost_stamps @> p_stamp
+            or stamp < p_stamp and (p_stamp < epoch_stamp or not exists (select from quorate.crash_marker)));
+end $$;
+
 -- Fails unless the guards of a lease hold. If they do, the commit of this transaction checks them again. This check
 -- takes no lock, so a frozen holder cannot keep its lease.
+--
+-- A session that does not flush appends its id and its newest stamp to the revisions. A crash can keep its ticket, and
+-- still bring back the ticket of the holder before it.
 create or replace function quorate.protect(p_origin text, p_keys text[], p_revisions bigint[])
 returns void language plpgsql security definer as $$
 declare
@@ -10,6 +23,10 @@ begin
     end if;
     if p_origin <> quorate.origin() then
         raise 'the lease comes from another database' using errcode = 'QR003';
+    end if;
+    if cardinality(p_revisions) > cardinality(p_keys)
+        and quorate.has_lost(p_revisions[cardinality(p_keys) + 1], p_revisions[cardinality(p_keys) + 2]) then
+        raise 'the lease that protects this transaction has ended' using errcode = 'QR001';
     end if;
     for i in 1 .. cardinality(p_keys) loop
         if not exists (select from quorate.entries where key = p_keys[i] and p_revisions[i] in (-1, modified)) then

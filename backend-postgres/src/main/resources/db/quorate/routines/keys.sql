@@ -32,17 +32,25 @@ create or replace function quorate.oldest_child(p_queue text, p_since bigint) re
     select created from quorate.entries where parent = p_queue and created >= p_since order by created limit 1
 $$;
 
+-- The name of a ticket ends with its id and its sequence.
+create or replace function quorate.is_ticket(p_key text) returns boolean language sql immutable as $$
+    select p_key ~ '-[0-9a-f]{32}-[-0-9]{10,11}$'
+$$;
+
+-- Returns the key of the first ticket in a queue, or null.
+create or replace function quorate.first_ticket_in(p_queue text) returns text language plpgsql stable as $$
+begin
+    return (
+        select key from quorate.entries
+        where parent = p_queue and sequence is not null
+            and created >= (select children_since from quorate.entries where key = p_queue)
+        order by created limit 1);
+end $$;
+
 -- Returns the key of the first ticket in the queue that a ticket has left, or null. It saves the next holder of a lock
 -- the round trip that would read the queue.
 create or replace function quorate.first_ticket_beside(p_key text) returns text language plpgsql stable as $$
 begin
-    -- The name of a ticket ends with its id and its sequence. Another key may have thousands of siblings to scan.
-    if p_key !~ '-[0-9a-f]{32}-[-0-9]+$' then
-        return null;
-    end if;
-    return (
-        select key from quorate.entries
-        where parent = quorate.parent_of(p_key) and sequence is not null
-            and created >= (select children_since from quorate.entries where key = quorate.parent_of(p_key))
-        order by created limit 1);
+    -- Another key may have thousands of siblings to scan.
+    return case when quorate.is_ticket(p_key) then quorate.first_ticket_in(quorate.parent_of(p_key)) end;
 end $$;

@@ -190,11 +190,12 @@ begin
     end if;
     if v_head.quarantined then
         update quorate.current_head set quarantined = false
-        where epoch_stamp <= quorate.stamp_older_than(longest_timeout_ms, p_stamps, p_ages_ms)
-            or p_stamps = '{}' and quorate.is_over(overdue_at, longest_timeout_ms);
+        where epoch_stamp <= quorate.stamp_older_than(quorate.pause_ms(epoch_stamp, longest_timeout_ms), p_stamps, p_ages_ms)
+            or p_stamps = '{}' and quorate.is_over(overdue_at, quorate.pause_ms(epoch_stamp, longest_timeout_ms));
         if not found then
             update quorate.current_head set overdue_at = quorate.clock()
-            where p_stamps = '{}' and overdue_at is null and quorate.is_over(epoch_began_at, longest_timeout_ms);
+            where p_stamps = '{}' and overdue_at is null
+                and quorate.is_over(epoch_began_at, quorate.pause_ms(epoch_stamp, longest_timeout_ms));
             return null;
         end if;
     end if;

@@ -69,7 +69,8 @@ create or replace function quorate.status(out standby boolean, out standbys int,
     out longest_timeout_ms int, out sessions int, out connections int, out oldest_snapshot_age int,
     out oldest_snapshot_holder text, out obstacles text[])
 language sql stable security definer set lock_timeout = '1s' as $$
-    select pg_is_in_recovery(), (select count(*)::int from pg_stat_replication), epoch, quarantined, longest_timeout_ms,
+    select pg_is_in_recovery(), (select count(*)::int from pg_stat_replication), epoch, quarantined,
+        case when quarantined then quorate.pause_ms(epoch_stamp, longest_timeout_ms) else longest_timeout_ms end,
         (select count(*)::int from quorate.current_sessions where not ended),
         (select count(*)::int from quorate.current_sessions
             where not ended and pid in (select pid from pg_stat_activity)),

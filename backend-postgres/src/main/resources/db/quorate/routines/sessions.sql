@@ -5,6 +5,9 @@ declare
 begin
     if p_timeout_ms not between 500 and 60000 then
         raise 'a session timeout must be between 500 ms and 1 minute' using errcode = 'invalid_parameter_value';
+    elsif not quorate.flushes_locks(p_channel) and to_regproc('aurora_version') is not null then
+        raise 'flushLocks=false needs a server that empties its unlogged tables in a crash, and Aurora keeps them; '
+            'remove the option' using errcode = 'QR004';
     end if;
     perform quorate.commit_durably(2000);
     perform quorate.merge_heads();

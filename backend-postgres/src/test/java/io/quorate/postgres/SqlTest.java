@@ -54,6 +54,7 @@ abstract class SqlTest {
                 delete from quorate.sessions; delete from quorate.head; delete from quorate.entries;
                 delete from quorate.watches; delete from quorate.changes;
                 delete from quorate.session_ids; delete from quorate.turns;
+                delete from quorate.crash_marker; insert into quorate.crash_marker default values;
                 comment on function quorate.versions is null;
                 insert into quorate.head values (30, 1000, 60000, 0, 5000, pg_current_xact_id()::text::bigint - 1000,
                     now(), quorate.origin(), quorate.timeline());

@@ -133,7 +133,7 @@ public record Exchange(
     }
 
     /**
-     * The reply to an exchange. Everything that it shows must be durable.
+     * The reply to an exchange. Everything that it shows must be durable, unless {@code renews} is false.
      *
      * @param revision the newest revision of the store, at which all reads and changes are true
      * @param results the result of each write
@@ -144,6 +144,9 @@ public record Exchange(
      *     its queue. The store may leave it out. The next holder of a lock then needs another exchange to read the
      *     queue
      * @param postponed whether the store has only renewed the session. The same exchange then arrives again
+     * @param renews whether the renewal is durable, and so extends the session's leases. It may be false only if the
+     *     exchange has no maintenance, and concerns nothing but tickets. A store that loses what such a reply has shown
+     *     must end the session, and apply no write until its timeout has passed
      */
     public record Reply(
             long revision,
@@ -151,7 +154,19 @@ public record Exchange(
             List<List<Entry>> reads,
             Map<Key, Optional<Entry>> changes,
             Map<Key, Key> firstTickets,
-            boolean postponed) {
+            boolean postponed,
+            boolean renews) {
+
+        /** Creates a reply that is durable. */
+        public Reply(
+                long revision,
+                List<Result> results,
+                List<List<Entry>> reads,
+                Map<Key, Optional<Entry>> changes,
+                Map<Key, Key> firstTickets,
+                boolean postponed) {
+            this(revision, results, reads, changes, firstTickets, postponed, true);
+        }
 
         /** Creates the reply to an exchange that the store has served. */
         public Reply(long revision, List<Result> results, List<List<Entry>> reads, Map<Key, Optional<Entry>> changes) {

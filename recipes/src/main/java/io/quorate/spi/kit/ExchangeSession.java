@@ -365,7 +365,9 @@ final class ExchangeSession implements Session {
         if (gap) {
             log.info("Session {} is connected again", id);
         }
-        renewed(sentNanos);
+        if (reply.renews()) {
+            renewed(sentNanos);
+        }
         if (exchange.maintenance()) {
             isMaintenanceDue = false;
             eventLoop.schedule(this::onMaintenanceDue, renewalInterval);
