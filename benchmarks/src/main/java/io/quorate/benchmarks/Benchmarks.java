@@ -156,8 +156,11 @@ public final class Benchmarks {
 
     private static void warmUp(WorkerProcess worker, double seconds) {
         System.out.printf(Locale.ROOT, "warming up %s for %.0f s%n", worker.subject.id(), seconds);
-        List<Row> rows =
-                worker.rows.stream().filter(row -> !row.opensWatchers()).toList();
+        List<Row> rows = worker.rows.stream()
+                .filter(row -> !row.opensWatchers())
+                .map(Row::ofWarmUp)
+                .distinct()
+                .toList();
         for (int pass = 0; pass < WARM_UP_PASSES; pass++) {
             for (Row row : rows) {
                 worker.measure(row, seconds / WARM_UP_PASSES / rows.size());

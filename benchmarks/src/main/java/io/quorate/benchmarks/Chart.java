@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 
 /** Draws figures as bars. The picture has a background of its own, so it is readable on light and dark pages. */
 final class Chart {
@@ -19,11 +20,15 @@ final class Chart {
             Subject.CURATOR,
             Subject.ETCD,
             Subject.QUORATE_ON_POSTGRES,
+            Subject.UNFLUSHED,
             Subject.SHEDLOCK,
             Subject.SHEDLOCK_JDBC);
+    private static final List<String> PRICE = List.of(
+            "flushLocks=false has a price: a crash of the PostgreSQL server pauses writes for a session timeout,",
+            "and a busy instance loses its session, with all its locks and leaderships.");
     private static final int WIDTH = 760;
-    private static final int LEFT = 170;
-    private static final int LONGEST = 520;
+    private static final int LEFT = 260;
+    private static final int LONGEST = 440;
     private static final int STEP = 17;
 
     static final String STYLE = """
@@ -54,14 +59,31 @@ final class Chart {
                 Row.SERVER_CPU_TITLE + " (lower is better)",
                 work.unit(),
                 bars(results, work, Figure::serverCpuMillis)));
+        groups.add(slowFlush(results, Row.WORK, "8 clients"));
+        groups.add(slowFlush(results, Row.WORK_1, "1 client"));
         for (Row row : ROWS) {
             String title = row.title() + ", no work, " + row.unit() + " (higher is better)";
             groups.add(new Group(title, row.unit(), bars(results, row, Figure::value)));
         }
-        return of("Lock cycles of Quorate and its peers, with and without work", groups);
+        return of("Lock cycles of Quorate and its peers, with and without work", groups, PRICE);
     }
 
-    static List<String> of(String title, List<Group> groups) {
+    /** The title names the slow flush, so the bars have the same labels as in the other groups. */
+    private static Group slowFlush(Results results, Row row, String clients) {
+        List<Bar> bars = Stream.of(
+                        new Bar(
+                                Subject.QUORATE_ON_POSTGRES.label(),
+                                results.median(Subject.SLOW_QUORATE, row, Figure::value)),
+                        new Bar(Subject.UNFLUSHED.label(), results.median(Subject.SLOW_UNFLUSHED, row, Figure::value)),
+                        new Bar(Subject.SHEDLOCK.label(), results.median(Subject.SLOW_SHEDLOCK, row, Figure::value)))
+                .filter(bar -> !Double.isNaN(bar.value()))
+                .toList();
+        String title = "PostgreSQL with a flush of 2 ms, " + clients + ", " + Row.WORK.title() + ", " + row.unit();
+        return new Group(title + " (lower is better)", row.unit(), bars);
+    }
+
+    /** Draws groups of bars, and lines of text below them. */
+    static List<String> of(String title, List<Group> groups, List<String> notes) {
         List<String> bars = new ArrayList<>();
         int y = STEP;
         for (Group group : groups) {
@@ -79,6 +101,10 @@ final class Chart {
                 y += STEP;
             }
             y += STEP / 2;
+        }
+        for (String note : notes) {
+            bars.add(String.format("<text x=\"12\" y=\"%d\">%s</text>", y + STEP / 2, note));
+            y += STEP;
         }
         List<String> lines = new ArrayList<>(List.of(
                 String.format(

@@ -28,6 +28,11 @@ interface Client extends AutoCloseable {
      */
     Load.Operation lock(String name, BooleanSupplier whileHeld);
 
+    /** Returns an operation like that of {@link #lock}, which does not wait for a busy lock, but fails. */
+    default Load.Operation tryLock(String name, BooleanSupplier whileHeld) {
+        throw new UnsupportedOperationException();
+    }
+
     /** Returns whether this client can take a lock without waiting. It leaves the lock free. */
     boolean canTake(String name) throws Exception;
 

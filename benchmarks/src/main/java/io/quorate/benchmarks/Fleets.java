@@ -100,6 +100,6 @@ public final class Fleets {
         List<Chart.Group> groups = new ArrayList<>();
         bars.forEach((phase, group) ->
                 groups.add(new Chart.Group(phase.title + ", ZooKeeper's packets for each instance", "packets", group)));
-        return Chart.of("Packets for each instance: lower is better", groups);
+        return Chart.of("Packets for each instance: lower is better", groups, List.of());
     }
 }

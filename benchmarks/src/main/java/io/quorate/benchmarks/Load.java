@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.HdrHistogram.ConcurrentHistogram;
 
 /** Repeats operations for some seconds, and measures their rate and the latency of each. */
@@ -19,6 +20,11 @@ final class Load {
 
     /** The duration of the work under a lock in {@link #aroundWork}. */
     static final int WORK_MILLIS = 25;
+
+    private static final int LONG_WORK_MILLIS = 1_000;
+
+    /** The time between the starts of two cycles with long work. No start of eight coincides with a release. */
+    private static final long STAGGER_MILLIS = 100;
 
     private static final int DIGITS = 3;
     private static final int EVERYDAY_LOCKS = 100;
@@ -39,6 +45,12 @@ final class Load {
     @FunctionalInterface
     interface Operations {
         Operation of(int thread) throws Exception;
+    }
+
+    /** Makes one cycle of a lock, which calls a function while it holds the lock. */
+    @FunctionalInterface
+    interface Cycles {
+        Operation around(BooleanSupplier whileHeld);
     }
 
     private final ConcurrentHistogram nanos = new ConcurrentHistogram(DIGITS);
@@ -67,29 +79,39 @@ final class Load {
         return load.medianTime();
     }
 
-    /** Each client repeats some work under its own lock. Returns the median time that the lock adds to the work. */
-    static Figure aroundWork(List<Client> clients, double seconds) throws Exception {
+    /** Each thread repeats some work under its own lock. Returns the median time that the lock adds to the work. */
+    static Figure aroundWork(List<Cycles> threads, double seconds) throws Exception {
         Load added = new Load(seconds);
-        onThreads(clients.size(), seconds, i -> {
-            AtomicLong workNanos = new AtomicLong();
-            Operation cycle = clients.get(i).lock("held-" + i, () -> {
-                workNanos.set(work());
-                return true;
-            });
-            return () -> {
-                long since = System.nanoTime();
-                cycle.run();
-                added.nanos.recordValue(System.nanoTime() - since - workNanos.get());
-                return true;
-            };
+        onThreads(threads.size(), seconds, i -> () -> added.recordAddedTime(threads.get(i), WORK_MILLIS));
+        return added.medianTime();
+    }
+
+    /** Each thread holds its own lock once, for a second. Returns the median time that the lock adds to that. */
+    static Figure aroundLongWork(List<Cycles> threads) throws Exception {
+        Load added = new Load(0);
+        onThreads(threads.size(), LONG_WORK_MILLIS / 1e3, i -> () -> {
+            TimeUnit.MILLISECONDS.sleep(i * STAGGER_MILLIS);
+            return added.recordAddedTime(threads.get(i), LONG_WORK_MILLIS);
         });
         return added.medianTime();
     }
 
-    /** Waits as a call to another service would. Returns the actual nanoseconds, because a thread can wake late. */
-    private static long work() {
+    private boolean recordAddedTime(Cycles cycles, int workMillis) throws Exception {
+        AtomicLong workNanos = new AtomicLong();
+        Operation cycle = cycles.around(() -> {
+            workNanos.set(work(workMillis));
+            return true;
+        });
         long since = System.nanoTime();
-        long due = since + TimeUnit.MILLISECONDS.toNanos(WORK_MILLIS);
+        boolean counts = cycle.run();
+        nanos.recordValue(System.nanoTime() - since - workNanos.get());
+        return counts;
+    }
+
+    /** Waits as a call to another service would. Returns the actual nanoseconds, because a thread can wake late. */
+    private static long work(int millis) {
+        long since = System.nanoTime();
+        long due = since + TimeUnit.MILLISECONDS.toNanos(millis);
         while (System.nanoTime() < due) {
             LockSupport.parkNanos(due - System.nanoTime());
         }

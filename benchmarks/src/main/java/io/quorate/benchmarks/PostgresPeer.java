@@ -7,6 +7,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -84,16 +85,30 @@ record PostgresPeer(HikariDataSource pool, Locks locks) implements Client {
         }
     }
 
+    /** If the library cannot wait for a busy lock, tries again after a millisecond. */
     @Override
     public Load.Operation lock(String name, BooleanSupplier whileHeld) {
         return () -> {
-            AutoCloseable release = locks.acquire(name, true).orElseThrow();
-            try {
-                return whileHeld.getAsBoolean();
-            } finally {
-                release.close();
+            Optional<AutoCloseable> release = locks.acquire(name, true);
+            while (release.isEmpty()) {
+                TimeUnit.MILLISECONDS.sleep(1);
+                release = locks.acquire(name, true);
             }
+            return hold(release.get(), whileHeld);
         };
+    }
+
+    @Override
+    public Load.Operation tryLock(String name, BooleanSupplier whileHeld) {
+        return () -> hold(locks.acquire(name, false).orElseThrow(), whileHeld);
+    }
+
+    private static boolean hold(AutoCloseable release, BooleanSupplier whileHeld) throws Exception {
+        try {
+            return whileHeld.getAsBoolean();
+        } finally {
+            release.close();
+        }
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.quorate.benchmarks;
 import com.zaxxer.hikari.HikariDataSource;
 import io.quorate.Quorate;
 import io.quorate.postgres.PostgresBackend;
+import io.quorate.postgres.PostgresOptions;
 import io.quorate.spi.Backend;
 import io.quorate.support.postgres.PostgresServer;
 import java.io.IOException;
@@ -15,19 +16,40 @@ final class PostgresService implements Service {
         Client open(HikariDataSource pool) throws InterruptedException;
     }
 
+    /** How long the clients wait for the server. */
+    enum Setting {
+        /** The server runs on this machine, and flushes to its disk. */
+        LOCAL,
+        /** Each round trip takes a millisecond more. */
+        FAR,
+        /** Each flush of the log takes 2 ms more, as with a network disk or a synchronous standby. */
+        SLOW_FLUSH
+    }
+
     private final Library library;
-    private final PostgresServer server = startServer();
+    private final PostgresServer server;
     private final int port;
 
-    /** Starts the server. If it {@code isFar}, each round trip takes a millisecond more. */
-    PostgresService(Library library, boolean isFar) throws IOException {
+    /** Starts the server. */
+    PostgresService(Library library, Setting setting) throws IOException {
         this.library = library;
-        this.port = isFar ? Delay.before(server.port()) : server.port();
+        this.server = setting == Setting.SLOW_FLUSH
+                ? startServer("commit_siblings = 0", "commit_delay = 2000")
+                : startServer();
+        this.port = setting == Setting.FAR ? Delay.before(server.port()) : server.port();
         server.query(PostgresPeer.SHEDLOCK_TABLE);
     }
 
     static Client quorate(HikariDataSource pool) throws InterruptedException {
-        Backend backend = PostgresBackend.create(pool);
+        return quorate(pool, PostgresOptions.builder().build());
+    }
+
+    static Client unflushedQuorate(HikariDataSource pool) throws InterruptedException {
+        return quorate(pool, PostgresOptions.builder().flushLocks(false).build());
+    }
+
+    private static Client quorate(HikariDataSource pool, PostgresOptions options) throws InterruptedException {
+        Backend backend = PostgresBackend.create(pool, options);
         return new QuorateClient(Quorate.open(backend), () -> {
             backend.close();
             pool.close();

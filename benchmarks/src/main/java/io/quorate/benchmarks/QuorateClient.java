@@ -38,12 +38,19 @@ record QuorateClient(Quorate quorate, Runnable afterClose) implements Client {
     @Override
     public Load.Operation lock(String name, BooleanSupplier whileHeld) {
         DistributedLock lock = quorate.lock(name);
-        return () -> {
-            LockLease lease = lock.acquire();
-            try (lease) {
-                return whileHeld.getAsBoolean();
-            }
-        };
+        return () -> hold(lock.acquire(), whileHeld);
+    }
+
+    @Override
+    public Load.Operation tryLock(String name, BooleanSupplier whileHeld) {
+        DistributedLock lock = quorate.lock(name);
+        return () -> hold(lock.tryAcquire().orElseThrow(), whileHeld);
+    }
+
+    private static boolean hold(LockLease lease, BooleanSupplier whileHeld) {
+        try (lease) {
+            return whileHeld.getAsBoolean();
+        }
     }
 
     @Override

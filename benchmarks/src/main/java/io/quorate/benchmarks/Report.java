@@ -3,58 +3,93 @@ package io.quorate.benchmarks;
 import io.quorate.benchmarks.Section.Comparison;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Writes the tables of the page. */
 record Report(Results results) {
 
+    private static final List<String> HEADING = List.of("", "peer", "ratio (range)", "Quorate", "the peer");
+    private static final List<String> UNFLUSHED_HEADING = List.of("ratio with `flushLocks=false`", "Quorate with it");
+
+    /** The cells of one of Quorate's subjects in a line. */
+    private record Cells(String ratio, String figure) {
+        static final Cells EMPTY = new Cells("", "");
+    }
+
     List<String> tables() {
         List<String> lines = new ArrayList<>();
         for (Section section : Section.ALL) {
+            List<String> heading = new ArrayList<>(HEADING);
+            if (section.showsUnflushed()) {
+                heading.addAll(UNFLUSHED_HEADING);
+            }
             List<List<String>> cells = section.comparisons().stream()
                     .flatMap(comparison -> comparison.rows().stream()
-                            .filter(row -> results.has(comparison.ours(), row))
+                            .filter(row -> has(comparison.ours(), row) || has(comparison.unflushed(), row))
                             .flatMap(row -> lines(comparison, row)))
+                    .map(line -> line.subList(0, heading.size()))
                     .toList();
             if (!cells.isEmpty()) {
                 lines.addAll(List.of("", "### " + section.title(), ""));
-                lines.addAll(Table.of(List.of("", "peer", "ratio (range)", "Quorate", "the peer"), cells));
+                lines.addAll(Table.of(heading, cells));
             }
         }
         results.failures().forEach(failure -> lines.addAll(List.of("", "Not measured: " + failure)));
         return lines;
     }
 
+    private boolean has(@Nullable Subject subject, Row row) {
+        return subject != null && results.has(subject, row);
+    }
+
     private Stream<List<String>> lines(Comparison comparison, Row row) {
-        Subject peer = comparison.peer();
-        return row == Row.WORK && peer != null
-                ? Stream.of(line(comparison, row), serverCpuLine(comparison.ours(), peer))
-                : Stream.of(line(comparison, row));
-    }
-
-    private List<String> serverCpuLine(Subject ours, Subject peer) {
-        double[] ratios = Results.ratios(
-                results.rounds(peer, Row.WORK, Figure::serverCpuMillis),
-                results.rounds(ours, Row.WORK, Figure::serverCpuMillis));
-        return List.of(
-                Row.SERVER_CPU_TITLE,
-                peer.label(),
-                Results.spread(ratios),
-                Results.format(results.median(ours, Row.WORK, Figure::serverCpuMillis)),
-                Results.format(results.median(peer, Row.WORK, Figure::serverCpuMillis)));
-    }
-
-    private List<String> line(Comparison comparison, Row row) {
         String title = row.title() + ", " + row.unit();
         Subject peer = comparison.peer();
         if (peer == null) {
-            return List.of(title, "", "", cell(comparison.ours(), row), "");
+            return Stream.of(line(title, comparison, "", ours -> new Cells("", cell(ours, row))));
         }
-        double[] ours = results.rounds(comparison.ours(), row, Figure::value);
-        double[] theirs = results.rounds(peer, row.ofPeer(), Figure::value);
-        double[] ratios = row.isRate() ? Results.ratios(ours, theirs) : Results.ratios(theirs, ours);
+        List<String> line = line(
+                title,
+                comparison,
+                cell(peer, row.ofPeer()),
+                ours -> new Cells(ratio(ours, peer, row), cell(ours, row)));
+        return row == Row.WORK ? Stream.of(line, serverCpuLine(comparison, peer)) : Stream.of(line);
+    }
+
+    private static List<String> line(
+            String title, Comparison comparison, String ofPeer, Function<Subject, Cells> cells) {
+        Subject peer = comparison.peer();
+        Subject unflushed = comparison.unflushed();
+        Cells byDefault = cells.apply(comparison.ours());
+        Cells withOption = unflushed == null ? Cells.EMPTY : cells.apply(unflushed);
         return List.of(
-                title, peer.label(), Results.spread(ratios), cell(comparison.ours(), row), cell(peer, row.ofPeer()));
+                title,
+                peer == null ? "" : peer.label(),
+                byDefault.ratio(),
+                byDefault.figure(),
+                ofPeer,
+                withOption.ratio(),
+                withOption.figure());
+    }
+
+    private List<String> serverCpuLine(Comparison comparison, Subject peer) {
+        double[] theirs = results.rounds(peer, Row.WORK, Figure::serverCpuMillis);
+        return line(Row.SERVER_CPU_TITLE, comparison, serverCpu(peer), ours -> {
+            double[] ratios = Results.ratios(theirs, results.rounds(ours, Row.WORK, Figure::serverCpuMillis));
+            return new Cells(Results.spread(ratios), serverCpu(ours));
+        });
+    }
+
+    private String serverCpu(Subject subject) {
+        return Results.format(results.median(subject, Row.WORK, Figure::serverCpuMillis));
+    }
+
+    private String ratio(Subject subject, Subject peer, Row row) {
+        double[] ours = results.rounds(subject, row, Figure::value);
+        double[] theirs = results.rounds(peer, row.ofPeer(), Figure::value);
+        return Results.spread(row.isRate() ? Results.ratios(ours, theirs) : Results.ratios(theirs, ours));
     }
 
     /** Returns a figure with its latencies. The figure of a time is the median already. */

@@ -5,10 +5,16 @@ import java.util.Locale;
 /** A quantity that is measured. */
 enum Row {
     LOCK_1("lock, 1 thread", "cycles/s"),
+    TRY_1("tryAcquire, 1 thread", "cycles/s"),
     LOCK_8("lock, 8 threads", "cycles/s"),
     LOCK_64("lock, 64 threads", "cycles/s"),
     WORK(Load.WORK_MILLIS + " ms of work, added latency", "ms"),
+    WORK_1("1 client, one name, added latency", "ms"),
+    WORK_NAMES("1 client, new names, added latency", "ms"),
+    WORK_TRY("1 client, `tryAcquire`, added latency", "ms"),
+    WORK_LONG("1 s of work, added latency", "ms"),
     NAMES("new lock names, 8 clients", "cycles/s"),
+    HANDOVER_8("one lock, 8 clients", "hand-overs/s"),
     HANDOVER_16("one lock, 16 clients", "hand-overs/s"),
     WRITES("1,000 in flight", "writes/s"),
     ELECTION("close to next leader", "ms"),
@@ -18,6 +24,8 @@ enum Row {
     // A fresh JVM measures the following rows, in this order.
     EVERYDAY("fresh JVM, one acquisition", "ms"),
     IDLE("idle CPU time", "ms a second"),
+    ALLOCATION("allocated in a cycle", "KiB"),
+    HEAP("heap of a client with its pool", "KiB"),
     LOAD_START("fresh JVM, 8 threads", "cycles/s"),
     KILL("pause after a leader's crash", "ms"),
     STARTS("ten starts in a test", "ms"),
@@ -48,12 +56,24 @@ enum Row {
     }
 
     boolean isLock() {
-        return this == WORK || unit.equals("cycles/s") || unit.equals("hand-overs/s");
+        return (compareTo(WORK) >= 0 && compareTo(WORK_LONG) <= 0)
+                || unit.equals("cycles/s")
+                || unit.equals("hand-overs/s");
     }
 
     /** Returns the row that the peer runs for a comparison. No peer checks a configuration. */
     Row ofPeer() {
         return this == CHECKED_PUBLISH ? PUBLISH : this;
+    }
+
+    /** Returns the row that warms up the code of this one. Some rows have too few cycles to do that themselves. */
+    Row ofWarmUp() {
+        return switch (this) {
+            case WORK_1, WORK_LONG -> LOCK_1;
+            case WORK_NAMES -> NAMES;
+            case WORK_TRY -> TRY_1;
+            default -> this;
+        };
     }
 
     boolean needsFreshJvm() {

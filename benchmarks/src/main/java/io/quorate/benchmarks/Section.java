@@ -1,10 +1,13 @@
 package io.quorate.benchmarks;
 
+import static io.quorate.benchmarks.Row.ALLOCATION;
 import static io.quorate.benchmarks.Row.BREAKER;
 import static io.quorate.benchmarks.Row.CHECKED_PUBLISH;
 import static io.quorate.benchmarks.Row.ELECTION;
 import static io.quorate.benchmarks.Row.EVERYDAY;
 import static io.quorate.benchmarks.Row.HANDOVER_16;
+import static io.quorate.benchmarks.Row.HANDOVER_8;
+import static io.quorate.benchmarks.Row.HEAP;
 import static io.quorate.benchmarks.Row.IDLE;
 import static io.quorate.benchmarks.Row.KILL;
 import static io.quorate.benchmarks.Row.LOAD_START;
@@ -15,6 +18,10 @@ import static io.quorate.benchmarks.Row.NAMES;
 import static io.quorate.benchmarks.Row.PUBLISH;
 import static io.quorate.benchmarks.Row.STARTS;
 import static io.quorate.benchmarks.Row.WORK;
+import static io.quorate.benchmarks.Row.WORK_1;
+import static io.quorate.benchmarks.Row.WORK_LONG;
+import static io.quorate.benchmarks.Row.WORK_NAMES;
+import static io.quorate.benchmarks.Row.WORK_TRY;
 import static io.quorate.benchmarks.Row.WRITES;
 import static io.quorate.benchmarks.Subject.ADVISORY;
 import static io.quorate.benchmarks.Subject.CURATOR;
@@ -32,6 +39,10 @@ import static io.quorate.benchmarks.Subject.QUORATE_ON_ZOOKEEPER;
 import static io.quorate.benchmarks.Subject.RESILIENCE4J;
 import static io.quorate.benchmarks.Subject.SHEDLOCK;
 import static io.quorate.benchmarks.Subject.SHEDLOCK_JDBC;
+import static io.quorate.benchmarks.Subject.SLOW_QUORATE;
+import static io.quorate.benchmarks.Subject.SLOW_SHEDLOCK;
+import static io.quorate.benchmarks.Subject.SLOW_UNFLUSHED;
+import static io.quorate.benchmarks.Subject.UNFLUSHED;
 
 import java.util.List;
 import java.util.stream.Stream;
@@ -40,15 +51,45 @@ import org.jspecify.annotations.Nullable;
 /** A table of the page. The benchmark measures exactly the figures that the tables show. */
 record Section(String title, List<Comparison> comparisons) {
 
-    /** Rows that compare Quorate with one peer, or with none. */
-    record Comparison(Subject ours, @Nullable Subject peer, List<Row> rows) {}
+    /**
+     * Rows that compare Quorate with one peer, or with none.
+     *
+     * @param unflushed the same system as {@code ours} with {@code flushLocks=false}, if the table shows it too
+     */
+    record Comparison(
+            Subject ours,
+            @Nullable Subject unflushed,
+            @Nullable Subject peer,
+            List<Row> rows) {
+
+        Comparison beside(Subject unflushed) {
+            return new Comparison(ours, unflushed, peer, rows);
+        }
+    }
 
     static final List<Section> ALL = List.of(
             new Section(
                     "Work under a lock on PostgreSQL",
                     List.of(
-                            compare(QUORATE_ON_POSTGRES, SHEDLOCK, WORK),
+                            compare(QUORATE_ON_POSTGRES, SHEDLOCK, WORK, WORK_1, WORK_TRY, WORK_LONG)
+                                    .beside(UNFLUSHED),
                             compare(QUORATE_ON_POSTGRES, SHEDLOCK_JDBC, WORK))),
+            new Section(
+                    "On PostgreSQL with a flush of 2 ms",
+                    List.of(compare(
+                                    SLOW_QUORATE,
+                                    SLOW_SHEDLOCK,
+                                    WORK,
+                                    WORK_1,
+                                    WORK_NAMES,
+                                    WORK_TRY,
+                                    WORK_LONG,
+                                    HANDOVER_8)
+                            .beside(SLOW_UNFLUSHED))),
+            new Section(
+                    "The client's memory on PostgreSQL",
+                    List.of(compare(QUORATE_ON_POSTGRES, SHEDLOCK, ALLOCATION, HEAP)
+                            .beside(UNFLUSHED))),
             new Section("Work under a lock on ZooKeeper", List.of(compare(QUORATE_ON_ZOOKEEPER, CURATOR, WORK))),
             new Section(
                     "The embedded quorum",
@@ -96,7 +137,9 @@ record Section(String title, List<Comparison> comparisons) {
             new Section(
                     "On PostgreSQL",
                     List.of(
-                            compare(QUORATE_ON_POSTGRES, SHEDLOCK, LOCK_1, LOCK_8, NAMES, EVERYDAY),
+                            compare(QUORATE_ON_POSTGRES, SHEDLOCK, LOCK_1, LOCK_8)
+                                    .beside(UNFLUSHED),
+                            compare(QUORATE_ON_POSTGRES, SHEDLOCK, NAMES, EVERYDAY),
                             compare(QUORATE_ON_POSTGRES, SHEDLOCK_JDBC, LOCK_1, LOCK_8),
                             compare(QUORATE_ON_FAR_POSTGRES, FAR_SHEDLOCK, LOCK_1),
                             compare(QUORATE_ON_FAR_POSTGRES, FAR_SHEDLOCK_JDBC, LOCK_1),
@@ -104,14 +147,18 @@ record Section(String title, List<Comparison> comparisons) {
                             compare(QUORATE_ON_POSTGRES, null, ELECTION, CHECKED_PUBLISH))));
 
     private static Comparison compare(Subject ours, @Nullable Subject peer, Row... rows) {
-        return new Comparison(ours, peer, List.of(rows));
+        return new Comparison(ours, null, peer, List.of(rows));
+    }
+
+    boolean showsUnflushed() {
+        return comparisons.stream().anyMatch(comparison -> comparison.unflushed() != null);
     }
 
     /** Returns the rows that any table needs of a subject, in order. */
     static Stream<Row> rowsOf(Subject subject) {
         return ALL.stream()
                 .flatMap(section -> section.comparisons().stream())
-                .flatMap(each -> each.ours() == subject
+                .flatMap(each -> each.ours() == subject || each.unflushed() == subject
                         ? each.rows().stream()
                         : each.peer() == subject ? each.rows().stream().map(Row::ofPeer) : Stream.empty())
                 .distinct()

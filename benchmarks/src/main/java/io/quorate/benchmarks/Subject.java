@@ -1,5 +1,9 @@
 package io.quorate.benchmarks;
 
+import static io.quorate.benchmarks.PostgresService.Setting.FAR;
+import static io.quorate.benchmarks.PostgresService.Setting.LOCAL;
+import static io.quorate.benchmarks.PostgresService.Setting.SLOW_FLUSH;
+
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -14,12 +18,16 @@ enum Subject {
     QUORATE_NO_DISK("Quorate, no disk", 90),
     HAZELCAST("Hazelcast CP", 90),
     QUORATE_ON_POSTGRES("Quorate on PostgreSQL", 30),
+    UNFLUSHED("Quorate on PostgreSQL, flushLocks=false", 30),
     SHEDLOCK("ShedLock JdbcTemplate", 30),
     SHEDLOCK_JDBC("ShedLock plain JDBC", 20),
     ADVISORY("advisory locks", 10),
     QUORATE_ON_FAR_POSTGRES("Quorate on PostgreSQL, 1 ms away", 15),
     FAR_SHEDLOCK("ShedLock JdbcTemplate, both 1 ms away", 15),
     FAR_SHEDLOCK_JDBC("ShedLock plain JDBC, both 1 ms away", 15),
+    SLOW_QUORATE("Quorate on PostgreSQL, slow flush", 15),
+    SLOW_UNFLUSHED("Quorate on PostgreSQL, flushLocks=false, slow flush", 15),
+    SLOW_SHEDLOCK("ShedLock JdbcTemplate, slow flush", 15),
     QUORATE_IN_PROCESS("Quorate in a test", 0),
     CURATOR_TEST("curator-test", 0),
     RESILIENCE4J("Resilience4j", 0);
@@ -29,7 +37,8 @@ enum Subject {
         return List.of(
                 EnumSet.range(QUORATE, ETCD),
                 EnumSet.of(QUORATE_NO_DISK, HAZELCAST),
-                EnumSet.range(QUORATE_ON_POSTGRES, FAR_SHEDLOCK_JDBC));
+                EnumSet.range(QUORATE_ON_POSTGRES, FAR_SHEDLOCK_JDBC),
+                EnumSet.range(SLOW_QUORATE, SLOW_SHEDLOCK));
     }
 
     private final String label;
@@ -60,13 +69,17 @@ enum Subject {
             case QUORATE_NO_DISK -> new QuorateMembers(Processes.MEMORY);
             case CURATOR -> new ZooKeeperServers(true);
             case QUORATE_ON_ZOOKEEPER -> new ZooKeeperServers(false);
-            case QUORATE_ON_POSTGRES -> new PostgresService(PostgresService::quorate, false);
-            case QUORATE_ON_FAR_POSTGRES -> new PostgresService(PostgresService::quorate, true);
-            case SHEDLOCK -> new PostgresService(PostgresPeer::shedLockJdbcTemplate, false);
-            case FAR_SHEDLOCK -> new PostgresService(PostgresPeer::shedLockJdbcTemplate, true);
-            case SHEDLOCK_JDBC -> new PostgresService(PostgresPeer::shedLockJdbc, false);
-            case FAR_SHEDLOCK_JDBC -> new PostgresService(PostgresPeer::shedLockJdbc, true);
-            case ADVISORY -> new PostgresService(PostgresPeer::advisory, false);
+            case QUORATE_ON_POSTGRES -> new PostgresService(PostgresService::quorate, LOCAL);
+            case QUORATE_ON_FAR_POSTGRES -> new PostgresService(PostgresService::quorate, FAR);
+            case SHEDLOCK -> new PostgresService(PostgresPeer::shedLockJdbcTemplate, LOCAL);
+            case FAR_SHEDLOCK -> new PostgresService(PostgresPeer::shedLockJdbcTemplate, FAR);
+            case SHEDLOCK_JDBC -> new PostgresService(PostgresPeer::shedLockJdbc, LOCAL);
+            case FAR_SHEDLOCK_JDBC -> new PostgresService(PostgresPeer::shedLockJdbc, FAR);
+            case UNFLUSHED -> new PostgresService(PostgresService::unflushedQuorate, LOCAL);
+            case SLOW_QUORATE -> new PostgresService(PostgresService::quorate, SLOW_FLUSH);
+            case SLOW_UNFLUSHED -> new PostgresService(PostgresService::unflushedQuorate, SLOW_FLUSH);
+            case SLOW_SHEDLOCK -> new PostgresService(PostgresPeer::shedLockJdbcTemplate, SLOW_FLUSH);
+            case ADVISORY -> new PostgresService(PostgresPeer::advisory, LOCAL);
             case ETCD -> new EtcdServers();
             case HAZELCAST -> new HazelcastMembers();
             case QUORATE_IN_PROCESS -> InProcess.quorate();

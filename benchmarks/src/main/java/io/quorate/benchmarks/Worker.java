@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Scanner;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,9 +72,15 @@ final class Worker {
             }
             case LOAD_START -> locks(8, FIRST_SECONDS);
             case LOCK_1 -> locks(1, seconds);
+            case TRY_1 -> Load.onThreads(1, seconds, i -> client(0).tryLock("own-0", () -> true));
             case LOCK_8 -> locks(8, seconds);
             case LOCK_64 -> locks(64, seconds);
-            case WORK -> locksAroundWork(8, seconds);
+            case WORK -> Load.aroundWork(ownLocks(8), seconds);
+            case WORK_1, WORK_NAMES, WORK_TRY -> aloneAroundWork(row, seconds);
+            case WORK_LONG -> Load.aroundLongWork(ownLocks(8));
+            case ALLOCATION -> Memory.allocated(client(0));
+            case HEAP -> Memory.retained(service());
+            case HANDOVER_8 -> handOvers(8, seconds);
             case NAMES -> newNames(8, seconds);
             case HANDOVER_16 -> handOvers(16, seconds);
             case WRITES -> Load.inFlight(IN_FLIGHT, seconds, client(0)::write);
@@ -111,12 +118,29 @@ final class Worker {
     }
 
     /** Uses several clients, because the threads of one client could share their requests. */
-    private Figure locksAroundWork(int instances, double seconds) throws Exception {
-        List<Client> holders = new ArrayList<>();
+    private List<Load.Cycles> ownLocks(int instances) throws Exception {
+        List<Load.Cycles> holders = new ArrayList<>();
         for (int i = 0; i < instances; i++) {
-            holders.add(client(i));
+            Client client = client(i);
+            String name = "held-" + i;
+            holders.add(work -> client.lock(name, work));
         }
-        return Load.aroundWork(holders, seconds);
+        return holders;
+    }
+
+    /** Runs for half the time of the other rows, because the cycles of a single client vary little. */
+    private Figure aloneAroundWork(Row row, double seconds) throws Exception {
+        Client client = client(0);
+        Load.Cycles cycles = switch (row) {
+            case WORK_NAMES -> work -> lockWithNewName(client, work);
+            case WORK_TRY -> work -> client.tryLock("held-0", work);
+            default -> work -> client.lock("held-0", work);
+        };
+        return Load.aroundWork(List.of(cycles), seconds / 2);
+    }
+
+    private Load.Operation lockWithNewName(Client client, BooleanSupplier whileHeld) {
+        return client.lock("order-" + names.incrementAndGet(), whileHeld);
     }
 
     /** A client that acquires the lock again after its own release does not count. */
@@ -129,8 +153,7 @@ final class Worker {
     private Figure newNames(int instances, double seconds) throws Exception {
         return Load.onThreads(instances, 2.5 * seconds, i -> {
             Client client = client(i);
-            return () ->
-                    client.lock("order-" + names.incrementAndGet(), () -> true).run();
+            return () -> lockWithNewName(client, () -> true).run();
         });
     }
 
