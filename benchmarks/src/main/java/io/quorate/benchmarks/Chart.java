@@ -27,8 +27,8 @@ final class Chart {
             "flushLocks=false has a price: a crash of the PostgreSQL server pauses writes for a session timeout,",
             "and a busy instance loses its session, with all its locks and leaderships.");
     private static final int WIDTH = 760;
-    private static final int LEFT = 260;
-    private static final int LONGEST = 440;
+    private static final int LEFT = 270;
+    private static final int LONGEST = 430;
     private static final int STEP = 17;
 
     static final String STYLE = """
