@@ -88,11 +88,7 @@ if v_changes_tables then
 \ir migrations.sql
 end if;
 if v_installed < 4 then
-    -- Has a row, which a crash or a promotion removes, because the table is unlogged. A clean restart keeps it. The row
-    -- can limit the quarantine of the epoch that the crash has begun.
-    create unlogged table quorate.crash_marker (epoch_stamp bigint, pause_ms int)
-    with (autovacuum_vacuum_scale_factor = 0, autovacuum_vacuum_threshold = 500, vacuum_truncate = false);
-    create index on quorate.crash_marker (epoch_stamp);
+\ir crash_marker.sql
 end if;
 
 -- The versions whose clients the schema can serve. The last one is its own.

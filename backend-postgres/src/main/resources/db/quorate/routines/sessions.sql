@@ -1,3 +1,16 @@
+-- Prepares for a session that does not flush its tickets.
+create or replace function quorate.allow_unflushed() returns void language plpgsql as $$
+begin
+    if exists (select from pg_proc where proname = 'aurora_version') then
+        raise 'flushLocks=false needs a server that empties its unlogged tables in a crash, and Aurora keeps them; '
+            'remove the option' using errcode = 'QR004';
+    elsif exists (select from quorate.crash_marker where removal_revision is null) then
+        -- Waits for a removal that has not been recorded, so that this commit flushes it.
+        perform from quorate.current_head for no key update;
+        update quorate.crash_marker set removal_revision = 0 where removal_revision is null;
+    end if;
+end $$;
+
 create or replace function quorate.insert_session(p_owner text, p_timeout_ms int, p_channel text, p_lossless boolean,
     out id bigint, out stamp bigint, out origin text) language plpgsql security definer as $$
 declare
@@ -5,15 +18,15 @@ declare
 begin
     if p_timeout_ms not between 500 and 60000 then
         raise 'a session timeout must be between 500 ms and 1 minute' using errcode = 'invalid_parameter_value';
-    elsif not quorate.flushes_locks(p_channel) and to_regproc('aurora_version') is not null then
-        raise 'flushLocks=false needs a server that empties its unlogged tables in a crash, and Aurora keeps them; '
-            'remove the option' using errcode = 'QR004';
     end if;
     perform quorate.commit_durably(2000);
     perform quorate.merge_heads();
     v_head := quorate.checked_head(p_lossless);
     update quorate.current_head set longest_timeout_ms = p_timeout_ms where longest_timeout_ms < p_timeout_ms;
     perform quorate.note_longest_timeout();
+    if not quorate.flushes_locks(p_channel) then
+        perform quorate.allow_unflushed();
+    end if;
     -- Random, because a counter would repeat the ids of sessions that a failover has lost.
     id := ('x' || left(md5(gen_random_uuid()::text), 15))::bit(60)::bigint + 1;
     stamp := quorate.stamp(v_head);
