@@ -58,7 +58,31 @@ enum ClientLeaseBug {
             "cancelledWaitForAMissingStandbyConfirmsNothing",
             Source.BACKEND + "BorrowedConnection.java",
             "SqlFailures.mayBeUnreplicated(warning)",
-            "false");
+            "false"),
+    UNFLUSHED_REPLY_EXTENDS_THE_PROOF(
+            ExchangeProofTest.class,
+            "replyThatDoesNotRenewExtendsNoProof",
+            Source.KIT + "ExchangeSession.java",
+            "if (reply.renews())",
+            "if (true)"),
+    EACH_REPLY_COUNTS_AS_FLUSHED(
+            UnflushedConnectionTest.class,
+            "onlyAFlushedReplyRenews",
+            Source.BACKEND + "ReplyRow.java",
+            "state.length == 7",
+            "true"),
+    UNFLUSHED_REPLY_DELAYS_THE_DEADLINE(
+            UnflushedConnectionTest.class,
+            "unflushedReplyDoesNotHelpToSurviveACrash",
+            Source.BACKEND + "SessionConnection.java",
+            "if (row.reply().renews())",
+            "if (true)"),
+    FENCE_GETS_NO_STAMP(
+            UnflushedConnectionTest.class,
+            "fenceGetsTheStampOfAnUnflushedReply",
+            Source.BACKEND + "SessionConnection.java",
+            "LongStream.of(id.value(), stamp)",
+            "LongStream.empty()");
 
     private static final class Source {
         static final String KIT = "recipes/src/main/java/io/quorate/spi/kit/";

@@ -32,6 +32,8 @@ final class ExchangeProofTest {
     private final AtomicLong nanos = new AtomicLong();
     private final CompletableFuture<SessionState> stateAtRemoval = new CompletableFuture<>();
 
+    private volatile boolean renews = true;
+
     @AutoClose
     private final ExchangeBackend backend = new ExchangeBackend(LIMITS, Duration.ofSeconds(20), nanos::get) {
         @Override
@@ -60,6 +62,17 @@ final class ExchangeProofTest {
     }
 
     @Test
+    void replyThatDoesNotRenewExtendsNoProof() {
+        renews = false;
+        long provenUntilNanos = session.provenUntilNanos();
+        nanos.addAndGet(1000);
+
+        session.get(Key.of("a"), Read.LATEST).join();
+
+        assertThat(session.provenUntilNanos()).isEqualTo(provenUntilNanos);
+    }
+
+    @Test
     void sessionIsClosedBeforeTheStoreEndsIt() {
         session.close();
 
@@ -77,7 +90,13 @@ final class ExchangeProofTest {
         public Exchange.Reply exchange(Exchange exchange) {
             nanos.addAndGet(Duration.ofSeconds(1).toNanos());
             return new Exchange.Reply(
-                    1, List.of(), Collections.nCopies(exchange.reads().size(), List.of()), Map.of());
+                    1,
+                    List.of(),
+                    Collections.nCopies(exchange.reads().size(), List.of()),
+                    Map.of(),
+                    Map.of(),
+                    false,
+                    renews);
         }
 
         @Override

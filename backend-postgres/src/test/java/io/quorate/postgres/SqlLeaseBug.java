@@ -107,7 +107,7 @@ enum SqlLeaseBug {
     QUARANTINE_USES_THE_CALLERS_TIMEOUT(
             MaintenanceSqlTest.class,
             "quarantineLastsForTheLongestTimeout",
-            "stamp_older_than(longest_timeout_ms,",
+            "stamp_older_than(quorate.pause_ms(epoch_stamp, longest_timeout_ms),",
             "stamp_older_than(v_own.timeout_ms,"),
     EARLIER_STAMP_ENDS_THE_QUARANTINE(
             MaintenanceSqlTest.class, "quarantineLastsForTheLongestTimeout", "where epoch_stamp <=", "where 0 <="),
@@ -124,18 +124,97 @@ enum SqlLeaseBug {
     QUARANTINE_IS_OVERDUE_AT_ONCE(
             MaintenanceSqlTest.class,
             "onlyANewcomerEndsAQuarantineByTheClock",
-            "and quorate.is_over(epoch_began_at, longest_timeout_ms)",
+            "and quorate.is_over(epoch_began_at, quorate.pause_ms(epoch_stamp, longest_timeout_ms))",
             ""),
     OVERDUE_QUARANTINE_ENDS_AT_ONCE(
             MaintenanceSqlTest.class,
             "onlyANewcomerEndsAQuarantineByTheClock",
-            "quorate.is_over(overdue_at, longest_timeout_ms)",
+            "quorate.is_over(overdue_at, quorate.pause_ms(epoch_stamp, longest_timeout_ms))",
             "overdue_at is not null"),
     NEW_QUARANTINE_STAYS_OVERDUE(
             EpochsSqlTest.class,
             "newEpochRestartsTheWaitOfAQuarantine",
             "or p_quarantine, overdue_at = null",
-            "or p_quarantine");
+            "or p_quarantine"),
+    CRASH_HAS_NO_PAUSE(
+            CrashSqlTest.class,
+            "crashBeginsOneEpochWithAPause",
+            "quorate.margin(), 0, true)",
+            "quorate.margin(), 0, false)"),
+    LOSSLESS_CLIENT_CANCELS_THE_PAUSE(
+            CrashSqlTest.class,
+            "crashBeginsOneEpochWithAPause",
+            "when v_found.has_crashed then",
+            "when v_found.has_crashed and not p_lossless then"),
+    CRASH_BEGINS_NO_EPOCH(
+            CrashSqlTest.class,
+            "outdatedCallHidesNoLostGrant",
+            "v_head := quorate.advance_epoch(v_head.epoch, v_head.revision + quorate.margin(), 0, true);",
+            "update quorate.current_head set quarantined = true returning * into v_head;"),
+    CRASH_HAS_NO_MARGIN(
+            CrashSqlTest.class, "epochHasAMarginIfTheClockWasSetBack", "v_head.revision + quorate.margin(), 0", "0, 0"),
+    WRITE_IGNORES_A_CRASH(
+            CrashSqlTest.class,
+            "writeNoticesTheCrash",
+            "and exists (select from quorate.crash_marker) returning",
+            "returning"),
+    PAUSE_USES_THE_SHORTEST_TIMEOUT(
+            CrashSqlTest.class,
+            "pauseLastsForTheLongestUnflushedTimeout",
+            "max(timeout_ms) from quorate.current_sessions",
+            "min(timeout_ms) from quorate.current_sessions"),
+    PAUSE_SHORTENS_A_QUARANTINE(
+            CrashSqlTest.class,
+            "crashNeverShortensAQuarantine",
+            "case when not v_head.quarantined then v_pause_ms end",
+            "v_pause_ms"),
+    PAUSE_LIMITS_A_LATER_EPOCH(
+            CrashSqlTest.class, "laterQuarantineDoesNotInheritTheShortPause", "where epoch_stamp = p_epoch_stamp", ""),
+    CRASH_DURING_A_PAUSE_IS_IGNORED(
+            CrashSqlTest.class,
+            "secondCrashRestartsThePause",
+            "if v_pause_ms is null then",
+            "if v_pause_ms is null or v_head.quarantined then"),
+    OPENING_PRECEDES_THE_DISK(
+            CrashSqlTest.class,
+            "openingWaitsForTheDisk",
+            "perform quorate.commit_durably(2000); perform quorate.merge_heads();",
+            "perform quorate.merge_heads();"),
+    AURORA_IS_ACCEPTED(
+            CrashSqlTest.class, "auroraRefusesOnlyASessionThatDoesNotFlush", "proname = 'aurora_version'", "false"),
+    FENCE_IGNORES_A_LOST_STAMP(
+            CrashSqlTest.class,
+            "fenceRefusesALostGrant",
+            "or stamp < p_stamp and (p_stamp <",
+            "or false and (p_stamp <"),
+    FENCE_IGNORES_THE_RECORDED_STAMPS(
+            CrashSqlTest.class,
+            "fenceRefusesALostGrantAfterAnOutdatedCall",
+            "where lost_stamps @> p_stamp or",
+            "where"),
+    EACH_SESSION_SKIPS_FLUSHES(
+            UnflushedSqlTest.class, "otherSessionsFlush", "not quorate.flushes_locks(channel) into", "true into"),
+    MAINTENANCE_SKIPS_THE_FLUSH(
+            UnflushedSqlTest.class,
+            "maintenanceFlushes",
+            "p_actions := pg_catalog.array_append(p_actions, 'maintain');",
+            ""),
+    NEW_EPOCH_SKIPS_THE_FLUSH(UnflushedSqlTest.class, "firstReplyOfAnEpochFlushes", "p_stamp >= p_epoch_stamp and", ""),
+    SNAPSHOT_GETS_NO_STAMP(
+            UnflushedSqlTest.class,
+            "replyThatShowsTicketsRaisesTheStamp",
+            "greatest(stamp, quorate.stamp(v_found.head))",
+            "stamp"),
+    REMOVAL_SKIPS_THE_FLUSH(
+            UnflushedSqlTest.class,
+            "replyAfterTheRemovalOfASessionFlushes",
+            "set removal_revision = v_revision",
+            "set removal_revision = 0"),
+    OPENING_STARTS_NO_RECORD_OF_REMOVALS(
+            UnflushedSqlTest.class,
+            "removalsAreRecordedOnlyOnceASessionSkipsFlushes",
+            "set removal_revision = 0 where removal_revision is null",
+            "set removal_revision = null");
 
     final Class<? extends SqlTest> test;
     final String method;
