@@ -44,6 +44,8 @@ final class PostgresFixture extends RealTimeFixture {
 
     private static final Pattern WRITE = Pattern.compile("\"(commit|enqueue|dequeue)\"");
     private static final String IO_THREAD = "quorate-io-";
+    private static final PostgresOptions LOSSLESS =
+            PostgresOptions.builder().losslessFailover(true).build();
 
     private final List<Backend> backends = new CopyOnWriteArrayList<>();
 
@@ -51,6 +53,7 @@ final class PostgresFixture extends RealTimeFixture {
     private final Map<Thread, Link> links = new ConcurrentHashMap<>();
 
     private final @Nullable PgBouncer pooler;
+    private final PostgresOptions options;
     private final Backend backend;
     private volatile PostgresServer server = ServerPool.take();
     private @Nullable PostgresServer standby;
@@ -84,17 +87,24 @@ final class PostgresFixture extends RealTimeFixture {
         }
     }
 
-    private PostgresFixture(boolean isPooled) {
+    private PostgresFixture(boolean isPooled, PostgresOptions options) {
+        this.options = options;
         pooler = isPooled ? new PgBouncer(server) : null;
         backend = newBackend();
     }
 
     static PostgresFixture direct() {
-        return new PostgresFixture(false);
+        return new PostgresFixture(false, LOSSLESS);
     }
 
     static PostgresFixture behindPgBouncer() {
-        return new PostgresFixture(true);
+        return new PostgresFixture(true, LOSSLESS);
+    }
+
+    /** Returns a fixture whose backends do not flush locks. */
+    static PostgresFixture unflushed() {
+        return new PostgresFixture(
+                false, PostgresOptions.builder().flushLocks(false).build());
     }
 
     @Override
@@ -104,8 +114,6 @@ final class PostgresFixture extends RealTimeFixture {
 
     @Override
     public Backend newBackend() {
-        PostgresOptions options =
-                PostgresOptions.builder().losslessFailover(true).build();
         // A session that shared the backend's connections would escape its faults with that of the listener.
         Backend created =
                 new PostgresBackend(through(() -> pooler == null ? server.port() : pooler.port()), options, shared -> {
@@ -142,7 +150,7 @@ final class PostgresFixture extends RealTimeFixture {
     @Override
     public Set<FaultKind> faults() {
         Set<FaultKind> faults = EnumSet.complementOf(EnumSet.of(FaultKind.PAUSE, FaultKind.RESTORE_BACKUP));
-        if (pooler != null) {
+        if (pooler != null || !options.flushLocks()) {
             faults.remove(FaultKind.KILL_LEADER);
         }
         return faults;
@@ -213,7 +221,12 @@ final class PostgresFixture extends RealTimeFixture {
 
     @Override
     public void stopService() {
-        server.crash();
+        // The contracts expect sessions to survive. Without the flush, only a clean stop promises that.
+        if (options.flushLocks()) {
+            server.crash();
+        } else {
+            server.stop();
+        }
     }
 
     @Override

@@ -184,6 +184,11 @@ public final class PostgresServer implements AutoCloseable {
         end("QUIT");
     }
 
+    /** Returns the present log writer. The server has a new one after each restart or crash. */
+    public LogWriter logWriter() {
+        return new LogWriter(this, requireNonNull(process, "the server runs").toHandle());
+    }
+
     private void end(String signal) {
         Process running = process;
         process = null;
