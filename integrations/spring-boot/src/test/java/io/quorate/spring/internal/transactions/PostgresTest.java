@@ -252,6 +252,30 @@ final class PostgresTest {
         }
     }
 
+    @Test
+    @Gate
+    void flushLocksReachesTheServerAndKeepsTheFence() throws Exception {
+        try (ConfigurableApplicationContext context =
+                start(List.of(Invoices.class, Billing.class), "quorate.postgres.flush-locks=false")) {
+            context.getBean(Billing.class).bill(1);
+
+            assertThat(invoices()).isEqualTo("1");
+            assertThat(SERVER.query("select count(*) from quorate.sessions where not quorate.flushes_locks(channel)"))
+                    .isEqualTo("1");
+        }
+    }
+
+    @Test
+    @Gate
+    void flushLocksIsRefusedBesideLosslessFailoverOrAUri() {
+        String option = "quorate.postgres.flush-locks=false";
+
+        assertThatThrownBy(() -> start(List.of(), option, "quorate.postgres.lossless-failover=true"))
+                .hasStackTraceContaining("Remove quorate.postgres.flush-locks or quorate.postgres.lossless-failover");
+        assertThatThrownBy(() -> start(List.of(), option, "quorate.uri=" + SERVER.uri()))
+                .hasStackTraceContaining("below quorate.postgres");
+    }
+
     @BeforeEach
     void dropSchema() {
         SERVER.query("drop schema if exists quorate cascade");
