@@ -8,3 +8,16 @@ create unlogged table quorate.crash_marker (
 ) with (autovacuum_vacuum_scale_factor = 0, autovacuum_vacuum_threshold = 500, vacuum_truncate = false);
 
 create index on quorate.crash_marker (removal_revision, epoch_stamp);
+
+-- Rights on "all tables" do not cover a later one, so pg_dump would fail for a role that could back up the schema.
+declare
+    v_grant pg_catalog.text;
+begin
+    for v_grant in
+        select format('grant %s on quorate.crash_marker to %s', privilege_type,
+            case grantee when 0 then 'public' else grantee::regrole::text end)
+        from pg_class, aclexplode(relacl) where oid = 'quorate.head'::regclass
+    loop
+        execute v_grant;
+    end loop;
+end;

@@ -87,7 +87,8 @@ if v_changes_tables then
     lock quorate.head;
 \ir migrations.sql
 end if;
-if v_installed < 4 then
+-- The table outlives the restore of a dump from before version 4.
+if to_regclass('quorate.crash_marker') is null then
 \ir crash_marker.sql
 end if;
 

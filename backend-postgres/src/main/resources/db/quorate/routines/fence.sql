@@ -1,11 +1,17 @@
 -- Returns whether a crash or a failover has lost the commit that gave a stamp to a session. A stamp that is only newer
 -- than the caller's snapshot is not lost.
 create or replace function quorate.has_lost(p_session bigint, p_stamp bigint) returns boolean language plpgsql as $$
+declare
+    v_is_lost boolean;
 begin
-    return exists (
+    v_is_lost := exists (
         select from quorate.session(p_session), quorate.current_head
         where lost_stamps @> p_stamp
             or stamp < p_stamp and (p_stamp < epoch_stamp or not exists (select from quorate.crash_marker)));
+    -- Releases the locks on these tables. A VACUUM FULL that waits for them would block all renewals.
+    raise sqlstate 'QR010';
+exception when sqlstate 'QR010' then
+    return v_is_lost;
 end $$;
 
 -- Fails unless the guards of a lease hold. If they do, the commit of this transaction checks them again. This check

@@ -162,3 +162,18 @@ begin
     end if;
     return null;
 end $$;
+
+-- Keeps the crash marker in a DELETE or a TRUNCATE. It does not share the functions above, because the restore of a
+-- dump without the marker could then not drop them.
+create or replace function quorate.keep_marker() returns trigger language plpgsql security definer as $$
+begin
+    if tg_relid <> 'quorate.crash_marker'::regclass then
+        raise insufficient_privilege;
+    elsif tg_when = 'AFTER' then
+        insert into quorate.crash_marker
+        select * from unnest(nullif(current_setting('quorate_rows.of_' || tg_relid), '')::quorate.crash_marker[]);
+    elsif tg_op = 'TRUNCATE' then
+        perform quorate.save_rows(tg_relid);
+    end if;
+    return null;
+end $$;

@@ -180,6 +180,13 @@ final class CrashSqlTest extends SqlTest {
     }
 
     @Test
+    void fenceKeepsNoLockOnTheTablesOfRenewals() {
+        assertTrial(protect(5500) + """
+                select count(*) from pg_locks where pid = pg_backend_pid()
+                    and relation = any ('{quorate.head, quorate.sessions, quorate.crash_marker}'::regclass[])""", "0");
+    }
+
+    @Test
     void openingWaitsForTheDisk() {
         assertTrial(
                 "set local synchronous_commit = off;" + open("news_unflushed")

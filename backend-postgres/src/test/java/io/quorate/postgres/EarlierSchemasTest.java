@@ -2,8 +2,10 @@ package io.quorate.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.BackendUnavailableException;
+import io.quorate.support.postgres.ClientPrograms;
 import io.quorate.Quorate;
 import io.quorate.support.Gate;
 import io.quorate.support.postgres.PostgresServer;
@@ -101,6 +103,32 @@ final class EarlierSchemasTest extends ServerTest {
         execute(transaction(), "select from quorate.keys, quorate.current_head, quorate.current_sessions");
 
         assertWorks(client("present"));
+    }
+
+    @Test
+    void roleThatCouldReadAllTablesStillCan() throws Exception {
+        install(FrozenScripts.version1("5a4cd0937"));
+        server.administer("create role backup; grant select on all tables in schema quorate to backup");
+
+        server.query(Schema.script());
+
+        assertThat(server.query("""
+                        select bool_and(has_table_privilege('backup', oid, 'select')) from pg_class
+                        where relnamespace = 'quorate'::regnamespace and relkind = 'r'""")).isEqualTo("t");
+    }
+
+    @Test
+    void dumpFromBeforeTheUpgradeCanReplaceTheSchema() throws Exception {
+        assumeTrue(ClientPrograms.areInstalled());
+        install(FrozenScripts.version1("5a4cd0937"));
+        String dump = ClientPrograms.dump(server, "--clean", "--schema=quorate", "--schema-only");
+        server.query(Schema.script());
+
+        // As pg_restore --schema does, this leaves the schema itself alone.
+        server.administer(dump.replaceAll("(?m)^(\\\\|DROP SCHEMA|CREATE SCHEMA).*$", ""));
+
+        assertThat(client("present").atomicLong("orders").get()).isZero();
+        assertThat(server.query("select quarantined from quorate.head")).isEqualTo("t");
     }
 
     @Test

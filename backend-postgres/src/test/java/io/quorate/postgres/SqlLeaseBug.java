@@ -144,8 +144,8 @@ enum SqlLeaseBug {
     LOSSLESS_CLIENT_CANCELS_THE_PAUSE(
             CrashSqlTest.class,
             "crashBeginsOneEpochWithAPause",
-            "when v_found.has_crashed then",
-            "when v_found.has_crashed and not p_lossless then"),
+            "if v_found.has_crashed then",
+            "if v_found.has_crashed and not p_lossless then"),
     CRASH_BEGINS_NO_EPOCH(
             CrashSqlTest.class,
             "outdatedCallHidesNoLostGrant",
@@ -156,7 +156,7 @@ enum SqlLeaseBug {
     WRITE_IGNORES_A_CRASH(
             CrashSqlTest.class,
             "writeNoticesTheCrash",
-            "and exists (select from quorate.crash_marker) returning",
+            "and (exists (select from quorate.crash_marker) or quorate.unflushed_timeout_ms() is null) returning",
             "returning"),
     PAUSE_USES_THE_SHORTEST_TIMEOUT(
             CrashSqlTest.class,
