@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
+import org.postgresql.ds.PGSimpleDataSource;
 
 /**
  * Kills a server again and again while clients with and without {@code flushLocks} use it, directly and through
@@ -102,10 +103,10 @@ final class CrashesUnderLoadTest extends ServerTest {
                 .flushLocks(flushLocks)
                 .losslessFailover(flushLocks)
                 .build();
-        workload.add(
-                name,
-                client(name, PostgresBackend.create(through(proxy), options), SESSION),
-                PostgresServer.dataSource(port, PostgresServer.DATABASE, PostgresServer.USER));
+        PGSimpleDataSource transfers = PostgresServer.dataSource(port, PostgresServer.DATABASE, PostgresServer.USER);
+        // PgBouncer does not keep the driver's prepared statements.
+        transfers.setPrepareThreshold(0);
+        workload.add(name, client(name, PostgresBackend.create(through(proxy), options), SESSION), transfers);
     }
 
     private void killAtRandomTime() {
