@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.BackendUnavailableException;
-import io.quorate.support.postgres.ClientPrograms;
 import io.quorate.Quorate;
 import io.quorate.support.Gate;
+import io.quorate.support.postgres.ClientPrograms;
 import io.quorate.support.postgres.PostgresServer;
 import java.nio.file.Path;
 import java.util.List;

@@ -167,7 +167,9 @@ final class UnflushedLocksTest extends ServerTest {
         await(first.lock("a").acquire().closeAsync());
         assertFlushed(flushLocks, "acquire");
 
-        LockLease held = first.lock("b").acquire();
+        LockLease held = first.lock("b").tryAcquire().orElseThrow();
+        assertFlushed(flushLocks, "tryAcquire of a free lock");
+
         eventually(() -> watchers() == 1);
         assertThat(second.lock("b").tryAcquire()).isEmpty();
         assertFlushed(flushLocks, "a long hold, and tryAcquire of a held lock");

@@ -67,6 +67,16 @@ final class UnflushedSqlTest extends SqlTest {
     }
 
     @Test
+    void listingOfAnEmptyOrMissingQueueSkipsTheFlush() {
+        assertTrial(reply(steps("read keys", "/missing", "1")), SKIPS);
+        assertTrial(reply(steps("read names", "/missing", "1")), FLUSHES);
+        assertTrial(
+                "update quorate.entries set temporary = true where key = '/value';"
+                        + reply(steps("read keys", "/value", "1")),
+                SKIPS);
+    }
+
+    @Test
     void onlyChangesOfTicketsSkipTheFlush() {
         assertTrial(changed(TICKET) + reply(NO_STEPS), SKIPS);
         assertTrial(changed(TICKET) + "delete from quorate.entries where owner = 2;" + reply(NO_STEPS), SKIPS);

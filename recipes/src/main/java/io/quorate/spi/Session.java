@@ -66,9 +66,10 @@ public interface Session extends AutoCloseable {
      * granted timeout, {@code rho} an assumed clock-rate error of 0.1 % and {@code epsilon} a margin of the larger of
      * 50 ms and 2 % of T, it is {@code tSend + T * (1 - 2 * rho) - epsilon}; a backend whose confirmations prove less
      * subtracts more and says so. Every commit, ticket and {@link Read#LATEST} read of the session that succeeds is
-     * such a renewal; beyond that the backend renews by itself, often enough that a healthy session is always proven
-     * for at least a quarter of T. After a gap in the renewals or a slow start, a backend may need several of them,
-     * over about a third of T, before the instant moves again.
+     * such a renewal, unless the user has chosen tickets that are not durable; beyond that the backend renews by
+     * itself, often enough that a healthy session is always proven for at least a quarter of T. After a gap in the
+     * renewals or a slow start, a backend may need several of them, over about a third of T, before the instant moves
+     * again.
      *
      * <p>It only ever moves forward. In the past it proves nothing, in either direction.
      */
