@@ -71,7 +71,7 @@ final class UnflushedSqlTest extends SqlTest {
         assertTrial(reply(steps("read keys", "/missing", "1")), SKIPS);
         assertTrial(reply(steps("read names", "/missing", "1")), FLUSHES);
         assertTrial(
-                "update quorate.entries set temporary = true where key = '/value';"
+                "update quorate.entries set temporary = true, value = null where key = '/value';"
                         + reply(steps("read keys", "/value", "1")),
                 SKIPS);
     }
