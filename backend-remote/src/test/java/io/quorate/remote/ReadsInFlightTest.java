@@ -121,7 +121,8 @@ final class ReadsInFlightTest {
         });
 
         assertThat(order).hasSize(READS).isSorted();
-        assertThat(results).allMatch(entry -> FIRST.equals(entry.orElseThrow().value()));
+        assertThat(results)
+                .allSatisfy(entry -> assertThat(entry.orElseThrow().value()).isEqualTo(FIRST));
         assertThat(last.orElseThrow().value()).isEqualTo(Bytes.utf8("second"));
     }
 

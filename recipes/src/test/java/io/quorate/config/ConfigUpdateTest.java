@@ -3,9 +3,8 @@ package io.quorate.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.sun.management.ThreadMXBean;
 import io.quorate.Bytes;
-import java.lang.management.ManagementFactory;
+import io.quorate.support.Allocations;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -46,14 +45,13 @@ final class ConfigUpdateTest {
     }
 
     private static long allocated(Call call, int count) {
-        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-        long before = threads.getCurrentThreadAllocatedBytes();
+        long before = Allocations.ofThisThread();
         ConfigUpdate update = ConfigUpdate.create();
         for (int i = 0; i < count; i++) {
             update = call.apply(update, "key" + i);
         }
         assertThat(UpdateParts.of(update).applyTo(ConfigEntries.EMPTY).size()).isLessThanOrEqualTo(count);
-        return threads.getCurrentThreadAllocatedBytes() - before;
+        return Allocations.ofThisThread() - before;
     }
 
     @Test

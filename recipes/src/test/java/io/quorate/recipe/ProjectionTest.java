@@ -10,7 +10,7 @@ import io.quorate.group.Membership;
 import io.quorate.spi.TicketName;
 import io.quorate.spi.WatchBatch;
 import io.quorate.spi.WatchBatch.Change;
-import java.lang.management.ManagementFactory;
+import io.quorate.support.Allocations;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -91,13 +91,12 @@ final class ProjectionTest {
 
     /** Returns the bytes that a projection allocates while tickets appear one after another. */
     private static long bytesToFollow(int tickets, Projection<?> projection) {
-        var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
-        long before = threads.getCurrentThreadAllocatedBytes();
+        long before = Allocations.ofThisThread();
         for (int i = 0; i < tickets; i++) {
             Entry entry = new Entry(ticket(A, i), Bytes.EMPTY, i + 1, i + 1, new SessionId(1), Instant.EPOCH);
             projection.apply(batch(false, new Change.Put(entry)));
         }
-        return threads.getCurrentThreadAllocatedBytes() - before;
+        return Allocations.ofThisThread() - before;
     }
 
     private static Key ticket(Key queue, int sequence) {

@@ -7,7 +7,6 @@ import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.SessionId;
 import io.quorate.spi.OpenSession;
-import io.quorate.spi.Snapshot;
 import io.quorate.spi.TicketName;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,8 +32,7 @@ final class SessionListingTest {
                 entry(Key.of("/plain"), "", null));
 
         List<OpenSession> all = SessionListing.of(
-                List.of(idle, new OpenSession(holder, Optional.of("10.0.0.1"), TIMEOUT, List.of())),
-                new Snapshot(Key.ROOT, 1, entries));
+                List.of(idle, new OpenSession(holder, Optional.of("10.0.0.1"), TIMEOUT, List.of())), entries);
 
         assertThat(all)
                 .containsExactly(

@@ -12,13 +12,14 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 final class ClusterRateLimitTest {
 
     private static final String NAME = "partner-api";
 
-    private volatile long second = 1_000;
+    private final AtomicLong second = new AtomicLong(1_000);
 
     @Test
     void threadsOfTwoClientsShareThePermitsOfEachSecond() throws Exception {
@@ -28,7 +29,7 @@ final class ClusterRateLimitTest {
             List<ClusterRateLimit> limits = List.of(limit(a, 100, 0), limit(b, 100, 0));
 
             assertThat(grantedToThreads(limits)).isEqualTo(100);
-            second++;
+            second.incrementAndGet();
             assertThat(grantedToThreads(limits)).isEqualTo(100);
         }
     }
@@ -50,9 +51,9 @@ final class ClusterRateLimitTest {
             ClusterRateLimit punctual = limit(quorate, 1, 0);
             assertThat(limit(quorate, 1, 5).tryAcquire()).isTrue();
 
-            second += 5;
+            second.addAndGet(5);
             assertThat(punctual.tryAcquire()).isFalse();
-            second++;
+            second.incrementAndGet();
             assertThat(punctual.tryAcquire()).isTrue();
         }
     }
@@ -69,7 +70,7 @@ final class ClusterRateLimitTest {
     }
 
     private ClusterRateLimit limit(Quorate quorate, int permits, int clockError) {
-        return new ClusterRateLimit(quorate, NAME, permits, () -> Instant.ofEpochSecond(second + clockError));
+        return new ClusterRateLimit(quorate, NAME, permits, () -> Instant.ofEpochSecond(second.get() + clockError));
     }
 
     private static int grantedToThreads(List<ClusterRateLimit> limits) throws Exception {
