@@ -11,6 +11,11 @@ public final class Durations {
 
     private static final Pattern COUNT_AND_UNIT = Pattern.compile("(\\d{1,18})\\s*(ns|us|ms|s|m|h|d)");
 
+    /**
+     * ISO 8601 without its prefix. Several parts must not begin with a sign, which would apply only to the first one.
+     */
+    private static final Pattern TIME_PARTS = Pattern.compile("(?i)-[0-9.]+[hms]|[0-9][-0-9.hms]*");
+
     /** A century: longer than any process runs, and short enough to be added to a time in nanoseconds. */
     private static final Duration LONGEST = Duration.ofDays(36_500);
 
@@ -27,7 +32,7 @@ public final class Durations {
     }
 
     /**
-     * Reads a duration such as {@code 250ms}, {@code 5s}, {@code 2m} or {@code PT5S}.
+     * Reads a duration such as {@code 250ms}, {@code 0.5s}, {@code 1m30s} or {@code PT5S}.
      *
      * @throws java.time.DateTimeException if the text has none of these forms
      * @throws ArithmeticException if the duration is too long
@@ -35,8 +40,10 @@ public final class Durations {
     public static Duration parse(String text) {
         String stripped = text.strip();
         Matcher matcher = COUNT_AND_UNIT.matcher(stripped.toLowerCase(Locale.ROOT));
-        if (!matcher.matches()) {
-            return stripped.equals("0") ? Duration.ZERO : Duration.parse(stripped);
+        if (stripped.equals("0")) {
+            return Duration.ZERO;
+        } else if (!matcher.matches()) {
+            return Duration.parse(TIME_PARTS.matcher(stripped).matches() ? "PT" + stripped : stripped);
         }
         long count = Long.parseLong(matcher.group(1));
         return switch (matcher.group(2)) {

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.config.DataSize;
 import io.quorate.config.DefaultValue;
 import io.quorate.config.Secret;
+import io.quorate.internal.Booleans;
 import io.quorate.internal.Durations;
 import io.quorate.internal.KeySpelling;
 import java.lang.reflect.Constructor;
@@ -33,7 +34,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -199,7 +199,7 @@ final class Shapes {
 
     private static Map<Class<?>, Shape.Scalar> scalars() {
         Map<Class<?>, Shape.Scalar> all = new LinkedHashMap<>();
-        add(all, "a boolean, true or false", Shapes::parseBoolean, boolean.class, Boolean.class);
+        add(all, "a boolean, true or false", Booleans::parse, boolean.class, Boolean.class);
         add(all, "an int", text -> Integer.valueOf(text.strip()), int.class, Integer.class);
         add(all, "a long", text -> Long.valueOf(text.strip()), long.class, Long.class);
         add(all, "a short", text -> Short.valueOf(text.strip()), short.class, Short.class);
@@ -239,14 +239,6 @@ final class Shapes {
     private static void addTime(
             Map<Class<?>, Shape.Scalar> all, String description, Shape.Scalar.Parser parser, Class<?> type) {
         add(all, description, text -> parser.parse(text.strip()), type);
-    }
-
-    private static boolean parseBoolean(String text) {
-        return switch (text.strip().toLowerCase(Locale.ROOT)) {
-            case "true" -> true;
-            case "false" -> false;
-            default -> throw new IllegalArgumentException("neither true nor false");
-        };
     }
 
     private static char parseCharacter(String text) {
