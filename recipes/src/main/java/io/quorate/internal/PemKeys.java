@@ -6,11 +6,14 @@ import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.PublicKey;
+import java.security.SecureRandom;
+import java.security.Signature;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -26,6 +29,9 @@ public final class PemKeys {
             Pattern.compile("-----BEGIN (|RSA |EC )PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END \\1PRIVATE KEY-----");
     private static final List<String> ALGORITHMS = List.of("EC", "RSA", "EdDSA");
 
+    private static final Map<String, String> SIGNATURES = Map.of(
+            "EC", "SHA256withECDSA", "RSA", "SHA256withRSA", "EdDSA", "EdDSA", "Ed25519", "EdDSA", "Ed448", "EdDSA");
+
     // The tags of DER, and its mark of a length that takes further bytes.
     private static final int INTEGER = 0x02;
     private static final int OCTET_STRING = 0x04;
@@ -35,13 +41,13 @@ public final class PemKeys {
     private PemKeys() {}
 
     /**
-     * Returns the first private key in a text. It does not check that the two keys are a pair.
+     * Returns the first private key in a file. It does not check that the two keys are a pair.
      *
      * @param certified the public key of the certificate
      * @throws InvalidKeySpecException whose message continues the name of the file, and contains no part of the key
      */
-    public static PrivateKey parse(String pem, PublicKey certified) throws InvalidKeySpecException {
-        Matcher block = KEY.matcher(pem);
+    public static PrivateKey parse(byte[] file, PublicKey certified) throws InvalidKeySpecException {
+        Matcher block = KEY.matcher(PlainText.of(file));
         if (!block.find()) {
             throw new InvalidKeySpecException("contains no unencrypted private key in PEM; convert it with:"
                     + " openssl pkcs8 -topk8 -nocrypt -in OLD.key -out NEW.key, and chmod 600 NEW.key");
@@ -58,6 +64,26 @@ public final class PemKeys {
             }
         }
         throw new InvalidKeySpecException("contains no complete private key of " + ALGORITHMS + " for the certificate");
+    }
+
+    /** Returns whether the owner of the certified key has the private one. */
+    public static boolean isPair(PrivateKey key, PublicKey certified, SecureRandom random) {
+        String algorithm = SIGNATURES.get(key.getAlgorithm());
+        if (algorithm == null || !algorithm.equals(SIGNATURES.get(certified.getAlgorithm()))) {
+            return false;
+        }
+        try {
+            Signature signature = Signature.getInstance(algorithm);
+            signature.initSign(key, random);
+            signature.update(certified.getEncoded());
+            byte[] signed = signature.sign();
+            signature.initVerify(certified);
+            signature.update(certified.getEncoded());
+            return signature.verify(signed);
+        } catch (GeneralSecurityException e) {
+            // The signature does not have the format for this key.
+            return false;
+        }
     }
 
     private static byte[] decode(String base64) throws InvalidKeySpecException {

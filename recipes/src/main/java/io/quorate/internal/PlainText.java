@@ -135,7 +135,8 @@ public final class PlainText {
         return isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
     }
 
-    private static String withoutMark(String text) {
+    /** Returns a text that other code has decoded, such as a variable, without the byte order mark at its start. */
+    public static String withoutMark(String text) {
         if (text.startsWith(MARK)) {
             return text.substring(MARK.length());
         }

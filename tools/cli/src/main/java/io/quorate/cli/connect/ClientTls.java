@@ -1,39 +1,40 @@
 package io.quorate.cli.connect;
 
+import io.quorate.internal.PemCertificates;
 import io.quorate.internal.PemKeys;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.InvalidKeyException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.PublicKey;
-import java.security.Signature;
-import java.security.SignatureException;
+import java.security.SecureRandom;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.security.spec.InvalidKeySpecException;
+import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
+import org.apache.zookeeper.util.PemReader;
 
 /**
  * Turns PEM files into the TLS properties of ZooKeeper's client.
  *
  * <p>That client reads a key only from a file that also contains the certificate, and knows neither PKCS#1 nor SEC 1.
  * It therefore gets a temporary key store. Only the owner may read that file, and its random password stays in memory.
+ * The client also gets a temporary copy of the authorities if it would misread their file.
  */
 public final class ClientTls implements AutoCloseable {
 
     private final Map<String, String> properties = new HashMap<>();
-    private @Nullable Path keyStore;
+    private final List<Path> temporaryFiles = new ArrayList<>();
 
     private ClientTls(Path authorities) {
         properties.put("zookeeper.client.secure", "true");
@@ -46,51 +47,76 @@ public final class ClientTls implements AutoCloseable {
 
     /** Returns the settings of a client without a certificate. */
     static ClientTls anonymous(Path authorities) {
-        // ZooKeeper's client would report a wrong file only as a timeout.
-        certificates(authorities);
-        return new ClientTls(authorities);
+        return trusting(authorities, certificates(authorities));
+    }
+
+    private static ClientTls trusting(Path authorities, List<X509Certificate> trusted) {
+        ClientTls tls = new ClientTls(authorities);
+        try {
+            // Without a copy, the command also runs on a read-only file system.
+            if (!isReadAs(authorities, trusted)) {
+                tls.copyAuthorities(trusted);
+            }
+            return tls;
+        } catch (CertificateException e) {
+            throw new IllegalArgumentException("cannot use the certificates in " + authorities, e);
+        } catch (IOException e) {
+            tls.close();
+            throw withoutTemporaryFile(e);
+        }
+    }
+
+    private static boolean isReadAs(Path file, List<X509Certificate> expected) {
+        try {
+            return PemReader.readCertificateChain(file.toFile()).equals(expected);
+        } catch (GeneralSecurityException | IOException | IllegalArgumentException e) {
+            return false;
+        }
+    }
+
+    private void copyAuthorities(List<X509Certificate> trusted) throws CertificateException, IOException {
+        StringBuilder pem = new StringBuilder();
+        for (X509Certificate authority : trusted) {
+            pem.append("-----BEGIN CERTIFICATE-----\n")
+                    .append(Base64.getMimeEncoder().encodeToString(authority.getEncoded()))
+                    .append("\n-----END CERTIFICATE-----\n");
+        }
+        Path file = Files.writeString(temporaryFile(".pem"), pem);
+        properties.put("zookeeper.ssl.trustStore.location", file.toString());
     }
 
     /** Returns the settings of a client with a certificate. */
     public static ClientTls mutual(Path authorities, Path certificate, Path key) {
-        ClientTls tls = anonymous(authorities);
-        Certificate[] chain = certificates(certificate);
-        String pem = new String(read(key), StandardCharsets.ISO_8859_1);
+        List<X509Certificate> trusted = certificates(authorities);
+        List<X509Certificate> chain = certificates(certificate);
+        PrivateKey parsed = privateKey(key, chain.get(0).getPublicKey());
+        if (!PemKeys.isPair(parsed, chain.get(0).getPublicKey(), new SecureRandom())) {
+            throw new IllegalArgumentException(key + " is not the key of the first certificate in " + certificate);
+        }
+        ClientTls tls = trusting(authorities, trusted);
         try {
-            PrivateKey parsed = PemKeys.parse(pem, chain[0].getPublicKey());
-            if (!isPair(parsed, chain[0].getPublicKey())) {
-                throw new IllegalArgumentException(key + " is not the key of the first certificate in " + certificate);
-            }
-            tls.store(parsed, chain);
+            tls.store(parsed, chain.toArray(Certificate[]::new));
             return tls;
-        } catch (InvalidKeySpecException e) {
-            throw new IllegalArgumentException(key + " " + e.getMessage(), e);
         } catch (GeneralSecurityException e) {
             tls.close();
             throw new IllegalArgumentException(
                     "cannot use the key " + key + " with the certificate " + certificate + ": " + e.getMessage(), e);
         } catch (IOException e) {
             tls.close();
-            throw new UncheckedIOException(
-                    "TLS needs a writable directory for temporary files; set java.io.tmpdir: " + e.getMessage(), e);
+            throw withoutTemporaryFile(e);
         }
     }
 
-    private static boolean isPair(PrivateKey key, PublicKey certified) throws GeneralSecurityException {
-        Signature signature = Signature.getInstance(
-                switch (key.getAlgorithm()) {
-                    case "RSA" -> "SHA256withRSA";
-                    case "EC" -> "SHA256withECDSA";
-                    default -> key.getAlgorithm();
-                });
-        signature.initSign(key);
-        byte[] signed = signature.sign();
-        try {
-            signature.initVerify(certified);
-            return signature.verify(signed);
-        } catch (InvalidKeyException | SignatureException e) {
-            return false;
-        }
+    private Path temporaryFile(String suffix) throws IOException {
+        Path file = Files.createTempFile("quorate-tls-", suffix);
+        temporaryFiles.add(file);
+        file.toFile().deleteOnExit();
+        return file;
+    }
+
+    private static UncheckedIOException withoutTemporaryFile(IOException e) {
+        return new UncheckedIOException(
+                "TLS needs a writable directory for temporary files; set java.io.tmpdir: " + e.getMessage(), e);
     }
 
     private void store(PrivateKey key, Certificate[] chain) throws GeneralSecurityException, IOException {
@@ -98,9 +124,7 @@ public final class ClientTls implements AutoCloseable {
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
         store.setKeyEntry("client", key, password.toCharArray(), chain);
-        Path file = Files.createTempFile("quorate-tls-", ".p12");
-        keyStore = file;
-        file.toFile().deleteOnExit();
+        Path file = temporaryFile(".p12");
         try (OutputStream out = Files.newOutputStream(file)) {
             store.store(out, password.toCharArray());
         }
@@ -109,17 +133,24 @@ public final class ClientTls implements AutoCloseable {
         properties.put("zookeeper.ssl.keyStore.password", password);
     }
 
-    private static Certificate[] certificates(Path file) {
+    private static List<X509Certificate> certificates(Path file) {
         try {
-            Certificate[] all = CertificateFactory.getInstance("X.509")
-                    .generateCertificates(new ByteArrayInputStream(read(file)))
-                    .toArray(Certificate[]::new);
-            if (all.length == 0) {
-                throw new CertificateException("the file is empty");
+            List<X509Certificate> all = PemCertificates.parse(read(file));
+            if (all.isEmpty()) {
+                throw new CertificateException("the file has none");
             }
             return all;
         } catch (CertificateException e) {
-            throw new IllegalArgumentException(file + " must contain certificates in PEM, and nothing else", e);
+            throw new IllegalArgumentException(
+                    file + " must contain certificates in PEM, each complete from BEGIN to END", e);
+        }
+    }
+
+    private static PrivateKey privateKey(Path file, PublicKey certified) {
+        try {
+            return PemKeys.parse(read(file), certified);
+        } catch (InvalidKeySpecException e) {
+            throw new IllegalArgumentException(file + " " + e.getMessage(), e);
         }
     }
 
@@ -138,12 +169,12 @@ public final class ClientTls implements AutoCloseable {
         return Map.copyOf(properties);
     }
 
-    /** Deletes the key store. The client reads it for each connection, so close the backend first. */
+    /** Deletes the temporary files. The client reads them for each connection, so close the backend first. */
     @Override
     public void close() {
-        if (keyStore != null) {
-            // A file that remains is useless without the password.
-            keyStore.toFile().delete();
+        for (Path file : temporaryFiles) {
+            // A key store that remains is useless without the password.
+            file.toFile().delete();
         }
     }
 }

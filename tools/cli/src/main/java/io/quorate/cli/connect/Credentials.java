@@ -1,5 +1,6 @@
 package io.quorate.cli.connect;
 
+import io.quorate.internal.PlainText;
 import io.quorate.remote.ZooKeeperOptions.Authentication;
 import io.quorate.remote.ZooKeeperOptions.Secret;
 import java.io.IOException;
@@ -122,6 +123,7 @@ public final class Credentials {
     private final Optional<Path> key;
     private final Optional<Path> authorities;
     private final Optional<Path> digestFile;
+    private boolean hasTrailingSpace;
 
     private Credentials(String prefix, Map<String, String> environment, Paths given) {
         this.prefix = prefix;
@@ -175,24 +177,37 @@ public final class Credentials {
 
     /** Reads the user and the password, if there are any. */
     Authentication readAuthentication() {
-        Optional<String> given = digestFile.map(this::readDigest).or(() -> value("digest"));
+        Optional<String> given =
+                digestFile.map(this::readDigest).or(() -> value("digest").map(PlainText::withoutMark));
         if (given.isEmpty()) {
             return new Authentication.None();
         }
         String text = given.get().replaceFirst("[\r\n]+\\z", "");
-        if (!text.matches("[^:\r\n]+:[^\r\n]+")) {
+        if (!text.matches("[^:\r\n\\x00]+:[^\r\n\\x00]+")) {
             throw new IllegalArgumentException(
-                    (digestFile.isPresent() ? "the file of " + nameOf("digest-file") : variable("digest"))
-                            + " must contain one line of the form user:password");
+                    digestSource() + " must contain one line of the form user:password, in UTF-8");
         }
+        hasTrailingSpace = !text.equals(text.stripTrailing());
         int colon = text.indexOf(':');
         return new Authentication.Digest(text.substring(0, colon), Secret.of(text.substring(colon + 1)));
     }
 
+    /** Returns a possible cause of a denied access, after {@link #readAuthentication} has read the password. */
+    Optional<String> loginAdvice() {
+        return hasTrailingSpace
+                ? Optional.of("the password in " + digestSource() + " ends with a space or a tab, which counts as a"
+                        + " part of it; remove it if that is a mistake")
+                : Optional.empty();
+    }
+
+    private String digestSource() {
+        return digestFile.isPresent() ? "the file of " + nameOf("digest-file") : variable("digest");
+    }
+
     private String readDigest(Path file) {
         try {
-            return Files.readString(file);
-        } catch (IOException e) {
+            return PlainText.decode(Files.readAllBytes(file));
+        } catch (IOException | IllegalArgumentException e) {
             // The message leaves out the path, which may be a password that was passed by mistake.
             throw new IllegalArgumentException(nameOf("digest-file") + " must name a readable file in UTF-8", e);
         }

@@ -136,6 +136,7 @@ public abstract class Invocation implements Runnable {
             return new RunLast().execute(parsed);
         } catch (RuntimeException e) {
             notices.sayPlace();
+            secured.adviceFor(e).forEach(notices::say);
             throw e;
         }
     }

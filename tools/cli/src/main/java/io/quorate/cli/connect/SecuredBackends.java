@@ -1,17 +1,21 @@
 package io.quorate.cli.connect;
 
+import io.quorate.AccessDeniedException;
 import io.quorate.remote.ZooKeeperBackend;
 import io.quorate.remote.ZooKeeperOptions;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Backends;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /** Creates the backends that need credentials, and closes them when the command ends. */
 final class SecuredBackends implements AutoCloseable {
 
     private final List<Backend> backends = new ArrayList<>();
     private final List<ClientTls> tlsSettings = new ArrayList<>();
+    private final Set<String> loginAdvice = new LinkedHashSet<>();
 
     /**
      * Creates a backend without contacting it.
@@ -21,6 +25,7 @@ final class SecuredBackends implements AutoCloseable {
     Backend create(String uri, Credentials credentials) {
         ZooKeeperOptions.Builder options = optionsOf(uri, credentials).toBuilder();
         options.authentication(credentials.readAuthentication());
+        credentials.loginAdvice().ifPresent(loginAdvice::add);
         if (credentials.hasTls()) {
             ClientTls tls = credentials.readTls();
             tlsSettings.add(tls);
@@ -29,6 +34,16 @@ final class SecuredBackends implements AutoCloseable {
         Backend backend = ZooKeeperBackend.create(options.build());
         backends.add(backend);
         return backend;
+    }
+
+    /** Returns what is suspicious about the passwords, if a command has failed because its access was denied. */
+    List<String> adviceFor(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof AccessDeniedException) {
+                return List.copyOf(loginAdvice);
+            }
+        }
+        return List.of();
     }
 
     private static ZooKeeperOptions optionsOf(String uri, Credentials credentials) {

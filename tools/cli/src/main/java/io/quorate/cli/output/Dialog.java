@@ -1,6 +1,7 @@
 package io.quorate.cli.output;
 
 import io.quorate.backup.Progress;
+import io.quorate.internal.PlainText;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -63,7 +64,7 @@ public final class Dialog {
         reader.setDaemon(true);
         reader.start();
         try {
-            return line.get().map(String::strip);
+            return line.get().map(PlainText::withoutMark).map(String::strip);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return Optional.empty();

@@ -3,11 +3,9 @@ package io.quorate.embedded.internal.transport.security;
 import static io.quorate.internal.Printable.printable;
 
 import io.quorate.internal.EscapingLogger;
+import io.quorate.internal.PemCertificates;
 import io.quorate.internal.PemKeys;
-import io.quorate.internal.PlainText;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -16,11 +14,9 @@ import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.SecureRandom;
-import java.security.Signature;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
@@ -29,7 +25,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Date;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -43,7 +38,7 @@ import org.slf4j.Logger;
  * The PEM files for a member's certificates. It reads and checks them, and builds the TLS context. Immutable.
  *
  * @param certificate the member's certificate, followed by the intermediate ones
- * @param privateKey its private key in PKCS#8, PKCS#1 or SEC 1
+ * @param privateKey its private key in PKCS#8, PKCS#1 or SEC 1, which may be in the same file
  * @param trusted the certificates of the authorities
  */
 public record TlsFiles(Path certificate, Path privateKey, Path trusted) {
@@ -58,9 +53,6 @@ public record TlsFiles(Path certificate, Path privateKey, Path trusted) {
     private static final String ANY_USAGE = "2.5.29.37.0";
     private static final String SERVER = "1.3.6.1.5.5.7.3.1";
     private static final String CLIENT = "1.3.6.1.5.5.7.3.2";
-
-    private static final Map<String, String> SIGNATURES = Map.of(
-            "EC", "SHA256withECDSA", "RSA", "SHA256withRSA", "EdDSA", "EdDSA", "Ed25519", "EdDSA", "Ed448", "EdDSA");
 
     record Loaded(SSLContext context, List<X509Certificate> own, List<X509Certificate> authorities) {}
 
@@ -91,7 +83,7 @@ public record TlsFiles(Path certificate, Path privateKey, Path trusted) {
         try {
             List<X509Certificate> own = certificates(certificate);
             PrivateKey key = key(own.get(0).getPublicKey());
-            if (!isPair(key, own.get(0).getPublicKey(), random)) {
+            if (!PemKeys.isPair(key, own.get(0).getPublicKey(), random)) {
                 // While an operator replaces both files, one may still be the old one.
                 throw invalid(
                         privateKey + " is not the private key of the certificate in " + certificate
@@ -166,26 +158,6 @@ public record TlsFiles(Path certificate, Path privateKey, Path trusted) {
         }
     }
 
-    /** Returns whether the owner of the certified key has the private one. */
-    private static boolean isPair(PrivateKey key, PublicKey certified, SecureRandom random) {
-        String algorithm = SIGNATURES.get(key.getAlgorithm());
-        if (algorithm == null || !algorithm.equals(SIGNATURES.get(certified.getAlgorithm()))) {
-            return false;
-        }
-        try {
-            Signature signature = Signature.getInstance(algorithm);
-            signature.initSign(key, random);
-            signature.update(certified.getEncoded());
-            byte[] signed = signature.sign();
-            signature.initVerify(certified);
-            signature.update(certified.getEncoded());
-            return signature.verify(signed);
-        } catch (GeneralSecurityException e) {
-            // The signature does not have the format for this key.
-            return false;
-        }
-    }
-
     private static KeyStore empty() throws GeneralSecurityException, IOException {
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
@@ -199,22 +171,17 @@ public record TlsFiles(Path certificate, Path privateKey, Path trusted) {
         if (Files.size(file) > MAX_BYTES) {
             throw invalid(file + " exceeds " + MAX_BYTES + " bytes, which is too long for certificates", null);
         }
-        return PlainText.document(Files.readAllBytes(file));
+        return Files.readAllBytes(file);
     }
 
     private static List<X509Certificate> certificates(Path file) throws IOException {
         try {
-            List<X509Certificate> found =
-                    CertificateFactory.getInstance("X.509")
-                            .generateCertificates(new ByteArrayInputStream(bytes(file)))
-                            .stream()
-                            .map(X509Certificate.class::cast)
-                            .toList();
+            List<X509Certificate> found = PemCertificates.parse(bytes(file));
             if (found.isEmpty()) {
                 throw invalid(file + " contains no certificate in PEM format", null);
             }
             return found;
-        } catch (GeneralSecurityException | IllegalArgumentException e) {
+        } catch (CertificateException e) {
             throw invalid(file + " contains an invalid certificate: " + e.getMessage(), e);
         }
     }
@@ -222,7 +189,7 @@ public record TlsFiles(Path certificate, Path privateKey, Path trusted) {
     private PrivateKey key(PublicKey certified) throws IOException {
         OwnerOnly.check(privateKey);
         try {
-            return PemKeys.parse(new String(bytes(privateKey), StandardCharsets.ISO_8859_1), certified);
+            return PemKeys.parse(bytes(privateKey), certified);
         } catch (InvalidKeySpecException e) {
             throw invalid(privateKey + " " + e.getMessage(), e);
         }
