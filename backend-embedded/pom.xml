@@ -84,10 +84,10 @@
     </profile>
     <profile>
       <!-- Fuzzes everything that reads bytes from a connection, a disk or a file, each for a minute:
-           mvn -Pfuzz -pl backend-embedded -am process-test-classes   (-Dfuzz.seconds=10 for a shorter time,
-           -Dfuzz.targets=FRAMES,RECORD for some of the targets).
+           mvn -Pfuzz -pl backend-embedded -am process-test-classes   ("-Dfuzz.seconds=10" for a shorter time,
+           "-Dfuzz.targets=FRAMES,RECORD" for some of the targets).
            What reached new code is added to src/test/resources/fuzz, which CorpusTest replays, unless you
-           set -Dfuzz.keep=false. No other build needs Jazzer. -->
+           set "-Dfuzz.keep=false". No other build needs Jazzer. -->
       <id>fuzz</id>
       <properties>
         <fuzz.seconds>60</fuzz.seconds>

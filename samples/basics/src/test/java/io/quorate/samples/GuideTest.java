@@ -222,7 +222,7 @@ final class GuideTest {
     }
 
     /** Lists the files below a directory, except for those that a build has written or downloaded. */
-    private static List<Path> files(Path directory, String suffix) throws IOException {
+    static List<Path> files(Path directory, String suffix) throws IOException {
         List<Path> found = new ArrayList<>();
         try (Stream<Path> children = Files.list(directory)) {
             for (Path child : children.sorted().toList()) {

@@ -22,8 +22,8 @@ final class UnsupportedRequests {
         if (clients.mayLog("SASL")) {
             log.warn(
                     "refused a ZooKeeper client at {}: the port does not support SASL; start the client with"
-                            + " -Dzookeeper.sasl.client=false or remove the section Client from its JAAS file, and use"
-                            + " certificates or the scheme digest",
+                            + " \"-Dzookeeper.sasl.client=false\" or remove the section Client from its JAAS file,"
+                            + " and use certificates or the scheme digest",
                     address);
         }
         return output -> {

@@ -25,7 +25,7 @@ import org.apache.zookeeper.server.embedded.ZooKeeperServerEmbedded;
 /**
  * Starts the shop in several processes: two on ZooKeeper, or three that are their own quorum.
  *
- * <pre>{@code mvn -q -pl samples/shop -am -Dmaven.test.skip compile exec:exec [-Dshop.backend=quorum]}</pre>
+ * <pre>{@code mvn -q -pl samples/shop -am "-Dmaven.test.skip" compile exec:exec ["-Dshop.backend=quorum"]}</pre>
  */
 public final class ShopCluster implements AutoCloseable {
 

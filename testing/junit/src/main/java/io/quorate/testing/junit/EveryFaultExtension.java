@@ -75,7 +75,7 @@ public final class EveryFaultExtension implements TestTemplateInvocationContextP
             if (faults == null) {
                 if (!previous.ended) {
                     throw new IllegalStateException("a sweep needs its runs without faults: run the whole test, and"
-                            + " choose one run with -D" + ONLY + "=\"its name\"");
+                            + " choose one run with \"-D" + ONLY + "=its name\"");
                 }
                 if (!previous.passed) {
                     return Optional.empty();
@@ -173,7 +173,7 @@ public final class EveryFaultExtension implements TestTemplateInvocationContextP
                     + context.getRequiredTestMethod().getName();
             return name + "\nthe steps of this run:\n  " + String.join("\n  ", run.log())
                     + "\nto repeat it: mvn test -Dtest='" + test + "'"
-                    + (run.hasFault() ? " -D" + ONLY + "=\"" + name + "\"" : "");
+                    + (run.hasFault() ? " \"-D" + ONLY + "=" + name + "\"" : "");
         }
 
         @Override

@@ -146,7 +146,7 @@ class EveryFaultTest {
                         "FAULT: " + name,
                         "ana after writing /a",
                         "ben after writing /a",
-                        "-Dquorate.fault=\"" + name + "\"");
+                        "\"-Dquorate.fault=" + name + "\"");
     }
 
     @Test

@@ -43,7 +43,7 @@ final class BeforeImports implements ApplicationListener<ApplicationEnvironmentP
                         || setting.value().startsWith("embedded:"),
                 "An environment variable sets " + property + ", and would connect this test to a real backend."
                         + " Unset the variable; the command line reads QUORATE_CLI_URI instead."
-                        + " If the test needs that backend, pass -D" + property + "=... to it.");
+                        + " If the test needs that backend, pass \"-D" + property + "=...\" to it.");
     }
 
     @Override

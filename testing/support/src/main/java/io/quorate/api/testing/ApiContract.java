@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
  */
 public abstract class ApiContract {
 
-    private static final String REWRITE = "mvn -q test -Dtest=ApiTest -Dapi.rewrite";
+    private static final String REWRITE = "mvn -q test -Dtest=ApiTest \"-Dapi.rewrite\"";
 
     private final Path target = PublicApi.locationOf(getClass()).resolve("..").normalize();
 
