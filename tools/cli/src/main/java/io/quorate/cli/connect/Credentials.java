@@ -182,7 +182,7 @@ public final class Credentials {
         if (given.isEmpty()) {
             return new Authentication.None();
         }
-        String text = given.get().replaceFirst("[\r\n]+\\z", "");
+        String text = given.get().replaceFirst("[\r\n]\\s*\\z", "");
         if (!text.matches("[^:\r\n\\x00]+:[^\r\n\\x00]+")) {
             throw new IllegalArgumentException(
                     digestSource() + " must contain one line of the form user:password, in UTF-8");
