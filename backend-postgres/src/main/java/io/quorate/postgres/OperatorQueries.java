@@ -164,11 +164,7 @@ final class OperatorQueries {
     }
 
     CompletableFuture<Void> endSession(SessionId session) {
-        return submit(connection -> connection.queryRow(
-                        row -> row.getBoolean(1),
-                        database.sql(SessionConnection.END),
-                        session.value(),
-                        database.options().losslessFailover()))
+        return submit(connection -> SessionConnection.end(database, connection, session))
                 .thenAccept(isRemoved -> {
                     if (!isRemoved) {
                         throw new OutcomeUnknownException(

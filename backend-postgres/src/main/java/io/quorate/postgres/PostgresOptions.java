@@ -128,9 +128,13 @@ public final class PostgresOptions {
         }
 
         /**
-         * Declares that a failover of your database never loses a commit, as with synchronous replication. Quorate's
-         * writes then continue as soon as a standby is promoted. <b>If a failover does lose a commit, a lock can have
-         * two holders.</b>
+         * Declares that a failover of your database never loses a commit. Quorate's writes then continue as soon as a
+         * standby is promoted. <b>Set it only if the promoted standby is sure to have each commit. Otherwise a lock can
+         * have two holders.</b>
+         *
+         * <p>Synchronous replication alone does not ensure that. With {@code ANY 1 (a, b)} or {@code FIRST 1 (a, b)} in
+         * {@code synchronous_standby_names}, one of the two standbys may lag. Your failover manager must then never
+         * promote that one.
          *
          * <p>The default is false. Quorate then assumes that the old primary may have granted locks that the new
          * primary does not know about. To let those locks expire, Quorate delays its writes after a failover by the

@@ -38,7 +38,8 @@ final class SessionConnection implements StoreConnection, Notifications.Subscrib
 
     private static final String OPEN = "call quorate.open_session(?, ?, ?, ?, null, null, null)";
     private static final String EXCHANGE = "call quorate.exchange(?" + ", ?".repeat(14) + ", null)";
-    static final String END = "call quorate.end_session(?, ?, null)";
+    private static final String END = "call quorate.end_session(?, ?, null)";
+    private static final String IS_REMOVED = "select quorate.is_removed(?)";
 
     /** The result of opening a session. The origin identifies the database. */
     private record Opened(long id, long stamp, String origin, long sentNanos) {}
@@ -364,16 +365,33 @@ final class SessionConnection implements StoreConnection, Notifications.Subscrib
         // First, so that the notification of this end lets the listener return its connection at once.
         notifications.remove(this);
         try {
-            connected()
-                    .queryRow(
-                            row -> row.getBoolean(1),
-                            database.sql(END),
-                            id.value(),
-                            database.options().losslessFailover());
+            end(database, connected(), id);
         } catch (SQLException e) {
             throw database.explain(e);
         } finally {
             disconnect();
+        }
+    }
+
+    /** Ends any session, and returns whether its entries are removed. */
+    static boolean end(Database database, BorrowedConnection connection, SessionId session) throws SQLException {
+        try {
+            return connection.queryRow(
+                    row -> row.getBoolean(1),
+                    database.sql(END),
+                    session.value(),
+                    database.options().losslessFailover());
+        } catch (SQLException e) {
+            if (!SqlFailures.mayConcernNotification(e)) {
+                throw e;
+            }
+            // The notifications follow the commit of the end. Without them, watchers learn of it at their next renewal.
+            return connection
+                    .queryRow(
+                            row -> Optional.ofNullable(row.getObject(1, Boolean.class)),
+                            database.sql(IS_REMOVED),
+                            session.value())
+                    .orElseThrow(() -> e);
         }
     }
 

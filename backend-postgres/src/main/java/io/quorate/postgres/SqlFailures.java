@@ -26,6 +26,10 @@ final class SqlFailures {
 
     static final String DISK_FULL = "53100";
     static final String LOCK_TIMEOUT = "55P03";
+    private static final String LIMIT_EXCEEDED = "54000";
+
+    /** PgBouncer gives this state to its own errors, and to those of the server's login that it passes on. */
+    private static final String FROM_POOLER = "08P01";
 
     // The states that the schema raises.
     static final String LEASE_ENDED = "QR001";
@@ -48,6 +52,8 @@ final class SqlFailures {
 
     private static final Pattern PASSWORD = Pattern.compile("(?i)(?<=password=)[^&\\s]+|(?<=://)[^/\\s]*(?=@)");
     private static final Pattern BUILT_IN = Pattern.compile("\\bpg_\\w+|gen_random_uuid");
+    private static final Pattern REFUSED_LOGIN =
+            Pattern.compile("(?i)authentication failed|no such user|login rejected|not permitted to log in");
     private static final int MAX_CAUSES = 10;
 
     private SqlFailures() {}
@@ -55,10 +61,15 @@ final class SqlFailures {
     static QuorateException explain(SQLException failure, String schema) {
         String text = describe(failure);
         String state = stateOf(failure);
-        // The driver reports a missing password as a rejected connection.
-        if (state.startsWith("28") || (state.equals("08004") && text.contains("password"))) {
+        if (refusesLogin(state, text)) {
             return new AccessDeniedException(
                     "PostgreSQL refused the login: " + text + "; check the user and the password", null);
+        }
+        if (deniesConnect(failure)) {
+            return new AccessDeniedException(
+                    "PostgreSQL denied the connection: " + text
+                            + "; let the owner of the database run: GRANT CONNECT ON DATABASE <database> TO <role>",
+                    null);
         }
         if (deniesBuiltIn(failure)) {
             return new AccessDeniedException(
@@ -90,6 +101,31 @@ final class SqlFailures {
                                 + " request. Give it the plain pool, " + USE_A_URI);
             default -> unavailable(Reason.UNREACHABLE, "PostgreSQL is unavailable: " + text);
         };
+    }
+
+    private static boolean refusesLogin(String state, String text) {
+        // The driver reports a missing password as a rejected connection.
+        return state.startsWith("28")
+                || (state.equals("08004") && text.contains("password"))
+                || (state.equals(FROM_POOLER) && REFUSED_LOGIN.matcher(text).find());
+    }
+
+    /** The server names its routine in any language. A pooler passes on only the text. */
+    private static boolean deniesConnect(SQLException failure) {
+        if (stateOf(failure).equals(FROM_POOLER)) {
+            return describe(failure).contains("permission denied for database");
+        }
+        return stateOf(failure).equals("42501")
+                && causes(failure)
+                        .flatMap(cause -> cause instanceof PSQLException known
+                                ? Stream.ofNullable(known.getServerErrorMessage())
+                                : Stream.empty())
+                        .anyMatch(error -> "CheckMyDatabase".equals(error.getRoutine()));
+    }
+
+    /** Returns whether the state is that of a full queue of notifications, or of a timeout at their lock. */
+    static boolean mayConcernNotification(SQLException failure) {
+        return stateOf(failure).equals(LIMIT_EXCEEDED) || stateOf(failure).equals(LOCK_TIMEOUT);
     }
 
     private static String explainProduct(@Nullable String product) {

@@ -131,8 +131,8 @@ begin
     return case when quorate.announce_removal(old.key) then old end;
 end $$;
 
--- Copies the rows of a table into a setting of this transaction.
-create or replace function quorate.save_rows(p_table regclass) returns void language plpgsql as $$
+-- Copies the rows of a table into a setting of this transaction. Other date styles print ambiguous time zones.
+create or replace function quorate.save_rows(p_table regclass) returns void language plpgsql set datestyle = 'ISO' as $$
 begin
     execute format('select set_config($1, coalesce(array_agg(t)::text, ''''), true) from %s t', p_table)
     using 'quorate_rows.of_' || p_table::oid;

@@ -28,7 +28,8 @@ begin
         perform quorate.allow_unflushed();
     end if;
     -- Random, because a counter would repeat the ids of sessions that a failover has lost.
-    id := ('x' || left(md5(gen_random_uuid()::text), 15))::bit(60)::bigint + 1;
+    -- The last 15 digits of a UUID contain neither its version nor its variant.
+    id := ('x' || right(replace(gen_random_uuid()::text, '-', ''), 15))::bit(60)::bigint + 1;
     stamp := quorate.stamp(v_head);
     origin := v_head.origin;
     insert into quorate.sessions (id, timeout_ms, owner, channel, stamp, renewed_at, pid, seen_revision)
@@ -83,3 +84,9 @@ begin
     end if;
     commit;
 end $$;
+
+-- Returns the result of an "end_session" that has failed after its first commit, or null if the session is still open.
+create or replace function quorate.is_removed(p_session bigint) returns boolean
+language sql stable security definer set lock_timeout = '100ms' as $$
+    select case when count(*) = 0 then true when bool_and(ended) then false end from quorate.session(p_session)
+$$;

@@ -17,6 +17,14 @@ final class SessionsSqlTest extends SqlTest {
     }
 
     @Test
+    void removedEndedAndOpenSessionsDiffer() {
+        assertTrial(
+                session(2, "ended = true") + AS_WORKER
+                        + "select quorate.is_removed(1), quorate.is_removed(2), quorate.is_removed(3)",
+                "null f t");
+    }
+
+    @Test
     void timeoutOutOfRangeIsRefused() {
         assertTrial(open(499), error("22023"));
         assertTrial(open(60_001), error("22023"));

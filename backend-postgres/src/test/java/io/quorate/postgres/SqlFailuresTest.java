@@ -23,6 +23,7 @@ final class SqlFailuresTest {
     @CsvSource({
         "28P01, check the user, true",
         "08004, is unavailable, false",
+        "08P01, is unavailable, false",
         "57P01, is unavailable, false",
         "42501, ON SCHEMA s TO, true",
         "25006, connect to the primary, true",

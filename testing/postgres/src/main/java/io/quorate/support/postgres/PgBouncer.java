@@ -15,6 +15,7 @@ public final class PgBouncer implements AutoCloseable {
     private final Path directory = Programs.newDirectory();
     private final Path log = directory.resolve("log");
     private final int port;
+    private final String password;
     private final Process process;
 
     /** Starts the pooler. It accepts the ordinary role of the server. */
@@ -24,10 +25,17 @@ public final class PgBouncer implements AutoCloseable {
 
     /** Starts the pooler in front of a port on 127.0.0.1, such as that of a proxy which follows a failover. */
     public PgBouncer(int serverPort) {
+        this(serverPort, "trust", "");
+    }
+
+    /** Starts a pooler that checks the password of the ordinary role with a given {@code auth_type}. */
+    public PgBouncer(int serverPort, String authType, String password) {
+        this.password = password;
         Path settings = directory.resolve("pgbouncer.ini");
         try {
             port = FreePorts.find(1).get(0);
-            Path users = Files.writeString(directory.resolve("users"), '"' + PostgresServer.USER + "\" \"\"\n");
+            Path users = Files.writeString(
+                    directory.resolve("users"), '"' + PostgresServer.USER + "\" \"" + password + "\"\n");
             Files.writeString(
                     settings,
                     String.join(
@@ -38,7 +46,7 @@ public final class PgBouncer implements AutoCloseable {
                             "listen_addr = 127.0.0.1",
                             "listen_port = " + port,
                             "unix_socket_dir =",
-                            "auth_type = trust",
+                            "auth_type = " + authType,
                             "auth_file = " + users,
                             "pool_mode = transaction",
                             "default_pool_size = 4",
@@ -68,7 +76,11 @@ public final class PgBouncer implements AutoCloseable {
 
     /** Returns a data source with the driver's defaults, which leads through the pooler. */
     public PGSimpleDataSource dataSource() {
-        return PostgresServer.dataSource(port, PostgresServer.DATABASE, PostgresServer.USER);
+        PGSimpleDataSource source = PostgresServer.dataSource(port, PostgresServer.DATABASE, PostgresServer.USER);
+        if (!password.isEmpty()) {
+            source.setPassword(password);
+        }
+        return source;
     }
 
     /** Holds back the requests of all further transactions. */
