@@ -6,6 +6,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.postgresql.PGProperty;
 import org.postgresql.ds.PGSimpleDataSource;
 import org.postgresql.ssl.DefaultJavaSSLFactory;
 
@@ -21,6 +22,8 @@ final class LibpqVariables {
 
     static final List<String> SSL_MODES = List.of("disable", "allow", "prefer", "require", "verify-ca", "verify-full");
 
+    private static final List<String> DEMANDS = List.of("disable", "prefer", "require");
+
     /** With an older driver, a server can avoid the required way to log in. */
     private static final Version ENFORCING_DRIVER = Version.parse("42.7.12");
 
@@ -33,8 +36,11 @@ final class LibpqVariables {
         this.source = source;
     }
 
-    /** @throws IllegalArgumentException if a variable is malformed, or demands what the driver cannot do */
-    void apply() {
+    /**
+     * @param channelBinding the URI's {@code channel_binding}, if it has one
+     * @throws IllegalArgumentException if a setting is malformed, or demands what the driver cannot do
+     */
+    void apply(@Nullable String channelBinding) {
         require(
                 !isSet("PGSERVICE") || source.getSslMode() != null,
                 "the service in PGSERVICE may demand TLS, but Quorate reads no service file;"
@@ -44,11 +50,23 @@ final class LibpqVariables {
         if (isRequired("PGGSSENCMODE")) {
             source.setGssEncMode("require");
         }
-        if (isRequired("PGCHANNELBINDING")) {
-            restrictLogin("PGCHANNELBINDING", "channelBinding");
+        if (channelBinding != null) {
+            applyChannelBinding(channelBinding);
+        } else if (isRequired("PGCHANNELBINDING")) {
+            restrictLogin("PGCHANNELBINDING", "channelBinding", "require");
         }
         if (isSet("PGREQUIREAUTH")) {
-            restrictLogin("PGREQUIREAUTH", "requireAuth");
+            restrictLogin("PGREQUIREAUTH", "requireAuth", get("PGREQUIREAUTH"));
+        }
+    }
+
+    private void applyChannelBinding(String demand) {
+        require(DEMANDS.contains(demand), "channel_binding must be one of " + String.join(", ", DEMANDS));
+        PGProperty property = PGProperty.forName("channelBinding");
+        if (demand.equals("require")) {
+            restrictLogin("channel_binding", "channelBinding", demand);
+        } else if (property != null) {
+            source.setProperty(property, demand);
         }
     }
 
@@ -111,22 +129,22 @@ final class LibpqVariables {
                         + "; unset the variable for this process to connect without that protection");
     }
 
-    private void restrictLogin(String variable, String property) {
+    private void restrictLogin(String setting, String property, String value) {
         // The driver's constants would give the version that Quorate was compiled with.
         String description = source.getDescription();
         Version driver = Version.parse(description.substring(description.lastIndexOf(' ') + 1));
-        String problem = variable + " needs version " + ENFORCING_DRIVER + " or newer of the JDBC driver, but this is "
-                + driver + "; upgrade org.postgresql:postgresql, or unset the variable";
+        String problem = setting + " needs version " + ENFORCING_DRIVER + " or newer of the JDBC driver, but this is "
+                + driver + "; upgrade org.postgresql:postgresql, or remove that setting";
         require(driver.compareTo(ENFORCING_DRIVER) >= 0, problem);
         try {
-            source.setProperty(property, get(variable));
+            source.setProperty(property, value);
         } catch (SQLException e) {
             throw new IllegalArgumentException(problem, e);
         }
     }
 
     private boolean isRequired(String variable) {
-        return oneOf(variable, List.of("disable", "prefer", "require")).equals("require");
+        return oneOf(variable, DEMANDS).equals("require");
     }
 
     private String oneOf(String variable, List<String> values) {

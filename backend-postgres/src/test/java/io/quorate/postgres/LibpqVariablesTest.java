@@ -150,6 +150,20 @@ final class LibpqVariablesTest {
         connectionIsAsProtectedAsThatOfPsql(server, variables, expected, oldestPsql);
     }
 
+    /** The first row is the form of Neon's URI. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            SECURE?sslmode=require&channel_binding=require | HOME=OWN                 | encrypted
+            SECURE?sslmode=require&channel_binding=require | PGUSER=app               | refused
+            PLAIN?channel_binding=require                  | PGCHANNELBINDING=disable | refused
+            PLAIN?channel_binding=prefer                   | PGCHANNELBINDING=require | clear
+            SECURE?channel_binding=disable                 | PGCHANNELBINDING=require | encrypted
+            SECURE?channel_binding=required                | HOME=OWN                 | refused
+            """)
+    void uriDemandsChannelBindingAsInPsql(String server, String variables, String expected) {
+        connectionIsAsProtectedAsThatOfPsql(server, variables, expected, 14);
+    }
+
     /** These are the intended differences from {@code psql}. The guide has the same list. */
     @ParameterizedTest
     @ValueSource(
@@ -163,8 +177,8 @@ final class LibpqVariablesTest {
             })
     void demandThatTheDriverCannotMeetIsRefused(String variables) {
         assertThatIllegalArgumentException()
-                .isThrownBy(() ->
-                        new PostgresUri(URI.create("postgresql://one/shop?sslcert=own"), environment(variables)::get))
+                .isThrownBy(() -> new PostgresUri(
+                        URI.create("postgresql://app@one:1/shop?sslcert=own"), environment(variables)::get))
                 .withMessageContaining(variables.substring(0, variables.indexOf('=')));
     }
 
@@ -194,8 +208,11 @@ final class LibpqVariablesTest {
         };
 
         assertThatIllegalArgumentException()
-                .isThrownBy(new LibpqVariables(environment("PGCHANNELBINDING=require")::get, old)::apply)
+                .isThrownBy(() -> new LibpqVariables(environment("PGCHANNELBINDING=require")::get, old).apply(null))
                 .withMessageContainingAll("PGCHANNELBINDING", "42.7.12");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> new LibpqVariables(name -> null, old).apply("require"))
+                .withMessageContainingAll("channel_binding", "42.7.12");
     }
 
     private static String protection(String uri, Map<String, String> environment) {

@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.quorate.spi.Backends;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
 final class PostgresUriTest {
@@ -79,6 +81,12 @@ final class PostgresUriTest {
             postgresql://one/shop?flushLocks=false&losslessFailover=true | remove one of the two
             postgresql://one/shop?pollInterval=hunter2 | a duration
             postgresql://one/shop?connectionTimeout=1ms | between
+            postgresql://one/shop?connect_timeout=hunter2 | connect_timeout must
+            postgresql://one/shop?channel_binding=hunter2 | channel_binding must
+            postgresql://one/shop?target_session_attrs=hunter2 | target_session_attrs must
+            postgresql://one/shop?options=hunter2 | parameter options
+            postgresql://one/shop?oauth_client_secret=hunter2 | parameter oauth_client_secret
+            postgresql://one/shop?tcp_user_timeout=1 | parameter tcp_user_timeout
             postgresql://one:0/shop | a port
             postgresql://one | database
             postgresql://one/shop/more | database
@@ -111,6 +119,68 @@ final class PostgresUriTest {
                         "tcpKeepAlive=true",
                         "ApplicationName=Quorate",
                         "hostRecheckSeconds=1");
+    }
+
+    /** Checks the defaults without a connection, because another server may listen on 5432. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            one       | 6432      | [6432]
+            one       | ' 6432 '  | [6432]
+            one       | ''        | [5432]
+            one:7     | 6432      | [7]
+            one:7     | malformed | [7]
+            one,two   | 6432      | [5432, 5432]
+            one:7,two | 6432      | [7, 5432]
+            """)
+    void portDefaultsAsInLibpq(String servers, String variable, String ports) {
+        PGSimpleDataSource source = dataSource("postgresql://" + servers + "/shop", Map.of("PGPORT", variable));
+
+        assertThat(Arrays.toString(source.getPortNumbers())).isEqualTo(ports);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0", "65536", "1,2", "tcp://10.0.0.1:5432"})
+    void malformedPortVariableIsRefused(String port) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> dataSource("postgresql://one/shop", Map.of("PGPORT", port)))
+                .withMessageContaining("PGPORT");
+    }
+
+    @Test
+    void addressHasThePortOfTheVariable() {
+        assertThat(DatabaseAddress.of(dataSource("postgresql://one/shop", Map.of("PGPORT", "6432")), "s"))
+                .isEqualTo("postgresql://one:6432/shop?schema=s");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "connect_timeout=20, 20, 20",
+        "connect_timeout=0, 5, 5",
+        "connect_timeout=9999, 3600, 3600",
+        "connectionTimeout=7s&connect_timeout=2, 2, 7"
+    })
+    void connectTimeoutLimitsTheLogin(String query, int driverSeconds, int optionSeconds) {
+        PostgresUri uri = new PostgresUri(URI.create("postgresql://one/shop?" + query), name -> null);
+        PGSimpleDataSource source = (PGSimpleDataSource) uri.dataSource();
+
+        assertThat(source.getConnectTimeout()).isEqualTo(driverSeconds);
+        assertThat(source.getSocketTimeout()).isEqualTo(driverSeconds);
+        assertThat(uri.options().connectionTimeout()).hasSeconds(optionSeconds);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "PGTARGETSESSIONATTRS, standby",
+        "PGOPTIONS, -c default_transaction_read_only=on -c app.role=x",
+        "PGCONNECT_TIMEOUT, 60",
+        "PGHOSTADDR, 127.0.0.1",
+        "PGSERVICE, shop"
+    })
+    void variableThatChoosesNothingLeavesACompleteUriAlone(String name, String value) {
+        String uri = "postgresql://app@127.0.0.1:1/shop?sslmode=disable";
+
+        assertThat(dataSource(uri, Map.of(name, value)).getUrl())
+                .isEqualTo(dataSource(uri, Map.of()).getUrl());
     }
 
     @Test

@@ -3,13 +3,14 @@ package io.quorate.spi.kit;
 import io.quorate.ForAuthors;
 import io.quorate.internal.Durations;
 import io.quorate.internal.EscapingLogger;
+import io.quorate.internal.PlainText;
 import io.quorate.internal.Printable;
 import java.time.DateTimeException;
 import java.time.Duration;
 import org.slf4j.Logger;
 
 /**
- * Gives the authors of backends and recipes Quorate's helpers for escaping text, logging and durations.
+ * Gives the authors of backends and recipes Quorate's helpers for reading and escaping text, logging and durations.
  *
  * <p>Keys, names and the messages of a server are foreign text. A line break in one of them could forge a log line.
  * {@link io.quorate.QuorateException} escapes its own message.
@@ -37,6 +38,16 @@ public final class BackendText {
     /** Returns the text for the {@code toString()} of a public record, with foreign text escaped. */
     public static String describe(Record value) {
         return Printable.describe(value);
+    }
+
+    /**
+     * Reads the content of a text file: UTF-8, or UTF-16 if it begins with a byte order mark. The mark is removed.
+     *
+     * @throws IllegalArgumentException if the content is malformed. The message completes a sentence that names the
+     *     file, and does not repeat the content
+     */
+    public static String decode(byte[] file) {
+        return PlainText.decode(file);
     }
 
     /**
