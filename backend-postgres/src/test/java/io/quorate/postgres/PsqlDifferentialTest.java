@@ -99,7 +99,12 @@ final class PsqlDifferentialTest {
         }
 
         if (psql.isEmpty()) {
-            assertThat(quorate).as(description).startsWith(FAILED);
+            // After a failed login, psql gives up, but the driver tries the next host. The guide lists that difference.
+            boolean triedNextHost =
+                    input.uri.contains("," + HOST + ":" + second.port()) && quorate.startsWith(second.port() + " ");
+            if (!triedNextHost) {
+                assertThat(quorate).as(description).startsWith(FAILED);
+            }
         } else if (!quorate.startsWith(FAILED) || input.refusable.stream().noneMatch(quorate::contains)) {
             assertThat(quorate).as(description).isEqualTo(psql.get());
         }
@@ -148,6 +153,8 @@ final class PsqlDifferentialTest {
         assertThat(IntStream.of(source.getPortNumbers()))
                 .as("%s %s", uri, variables)
                 .isSubsetOf(first.port(), second.port(), standby.port());
+        // The driver would remember the failed login of an earlier case for a second, and skip that host.
+        source.setHostRecheckSeconds(0);
         try (Connection connection = source.getConnection();
                 Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(IDENTITY)) {
