@@ -2,8 +2,9 @@ package io.quorate.embedded;
 
 import static io.quorate.internal.Printable.printable;
 
+import io.quorate.embedded.internal.log.disk.DirectoryContent;
 import io.quorate.internal.Durations;
-import io.quorate.internal.PlainText;
+import io.quorate.internal.PropertiesFile;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -22,6 +23,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,6 +84,9 @@ final class SettingsReader {
     /** The user's spelling of each key that is not from the file. */
     private final Map<String, String> spellings = new HashMap<>();
 
+    /** The typing mistake in each value that has one. */
+    private final Map<String, String> mistakes = new TreeMap<>();
+
     private @Nullable Path file;
     private @Nullable String hostName;
 
@@ -104,7 +109,7 @@ final class SettingsReader {
             Matcher prefixed = PREFIXED.matcher(name);
             if (prefixed.matches()) {
                 String key = keyOf(prefixed.group(1));
-                settings.values.putIfAbsent(key, value.strip());
+                settings.add(key, value, SettingMistakes.of(key, value.strip()));
                 settings.spellings.putIfAbsent(key, name);
             }
         });
@@ -133,13 +138,14 @@ final class SettingsReader {
             if (Files.size(from) > MAX_BYTES) {
                 throw new IllegalArgumentException("has more than " + MAX_BYTES + " bytes; a member needs a few lines");
             }
-            Map<String, String> lines = PlainText.parseProperties(Files.readAllBytes(from));
-            if (!lines.isEmpty() && lines.keySet().stream().noneMatch(SettingsReader::isKnown)) {
+            List<PropertiesFile.Line> lines =
+                    PropertiesFile.read(Files.readAllBytes(from)).lines();
+            if (!lines.isEmpty() && lines.stream().noneMatch(line -> isKnown(line.key()))) {
                 // The file may hold a secret, such as the cluster key. A list of its unknown keys would show that.
                 throw new IllegalArgumentException(
                         "has none of a member's keys; name the properties file. The known keys are " + KEYS);
             }
-            lines.forEach((key, value) -> values.putIfAbsent(key, value.strip()));
+            lines.forEach(line -> add(line.key(), line.value(), SettingMistakes.of(line)));
         } catch (NoSuchFileException e) {
             throw new IOException(
                     printable(from + " does not exist; write it as the operations page says, or name another file"), e);
@@ -148,6 +154,13 @@ final class SettingsReader {
                     printable(from + " cannot be read (" + e + "); name a file that this process may read"), e);
         } catch (IllegalArgumentException e) {
             throw refusedAsAWhole(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /** Adds a setting, unless an earlier source overrides it. */
+    private void add(String key, String value, Optional<String> mistake) {
+        if (values.putIfAbsent(key, value.strip()) == null) {
+            mistake.ifPresent(found -> mistakes.put(key, found));
         }
     }
 
@@ -162,7 +175,23 @@ final class SettingsReader {
             throw refusedAsAWhole(
                     "has unknown keys: " + unknown + "; correct or remove them. The known keys are " + KEYS, null);
         }
+        mistakes.forEach((key, mistake) -> {
+            // A corrected path would name an empty directory, and the member would leave its data behind.
+            if (!key.equals("directory") || !hasMemberData(values.getOrDefault(key, ""))) {
+                throw refused(key, mistake);
+            }
+        });
         return this;
+    }
+
+    private boolean hasMemberData(String directory) {
+        try (Stream<Path> files = Files.list(resolve("directory", directory))) {
+            List<String> names =
+                    files.map(each -> String.valueOf(each.getFileName())).toList();
+            return DirectoryContent.of(names) == DirectoryContent.ENSEMBLE;
+        } catch (IOException | InvalidPathException e) {
+            return false;
+        }
     }
 
     /** Refuses the settings that were not taken. */
@@ -254,12 +283,14 @@ final class SettingsReader {
     Path path(String key) {
         String text = required(key);
         try {
-            return file == null || spellings.containsKey(key)
-                    ? Path.of(text).toAbsolutePath()
-                    : file.resolveSibling(text);
+            return resolve(key, text);
         } catch (InvalidPathException e) {
             throw refused(key, "must be a path, not \"" + text + "\": " + e.getReason());
         }
+    }
+
+    private Path resolve(String key, String path) {
+        return file == null || spellings.containsKey(key) ? Path.of(path).toAbsolutePath() : file.resolveSibling(path);
     }
 
     /** Takes all values whose keys are a prefix and the id of a member. */

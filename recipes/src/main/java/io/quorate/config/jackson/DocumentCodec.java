@@ -10,6 +10,7 @@ import io.quorate.config.internal.binding.RecordCodec;
 import io.quorate.config.internal.binding.TextValue;
 import io.quorate.config.internal.binding.TextValue.Kind;
 import io.quorate.internal.PlainText;
+import io.quorate.internal.SyntaxMistakes;
 import io.quorate.value.ValueCodec;
 import java.io.CharConversionException;
 import java.lang.reflect.Method;
@@ -226,6 +227,18 @@ public abstract class DocumentCodec<T> implements ConfigCodec<T>, ValueCodec<T> 
             return "the document is not UTF-8; save it in that encoding";
         }
         return String.valueOf(error.getMessage()).startsWith("Duplicate ") ? "a key occurs twice" : "malformed";
+    }
+
+    /** Returns a clause with the likely cause of a syntax error, or an empty string. */
+    final String likelyCause(Throwable error, byte[] document) {
+        if (String.valueOf(error.getMessage()).startsWith("Duplicate ")) {
+            return "";
+        }
+        return switch (format) {
+            case "JSON" -> SyntaxMistakes.ofJson(PlainText.of(document));
+            case "YAML" -> SyntaxMistakes.ofYaml(PlainText.of(document));
+            default -> "";
+        };
     }
 
     /** Describes an unknown property of a type that the mapper binds. */

@@ -94,13 +94,14 @@ public final class Jackson3Codec<T> extends DocumentCodec<T> {
         }
     }
 
-    private InvalidConfigException refusal(JacksonException error) {
+    private InvalidConfigException refusal(JacksonException error, byte[] document) {
         if (error instanceof DatabindException e) {
             return new InvalidConfigException(path(e) + ": " + reason(e));
         }
         TokenStreamLocation at = error.getLocation();
-        return new InvalidConfigException(
-                syntaxError(error) + (at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr()));
+        return new InvalidConfigException(syntaxError(error)
+                + (at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr())
+                + likelyCause(error, document));
     }
 
     private String path(DatabindException e) {
@@ -131,7 +132,7 @@ public final class Jackson3Codec<T> extends DocumentCodec<T> {
                 values.add(parser, parser.currentToken().name(), parser.getString(), parser.getTypeId() != null, width);
             }
         } catch (JacksonException e) {
-            throw refusal(e);
+            throw refusal(e, document);
         }
     }
 
@@ -142,7 +143,7 @@ public final class Jackson3Codec<T> extends DocumentCodec<T> {
             return (isConfiguration ? reader.without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES) : valueReader)
                     .readValue(document);
         } catch (JacksonException e) {
-            throw refusal(e);
+            throw refusal(e, document);
         }
     }
 

@@ -122,13 +122,14 @@ public final class JacksonCodec<T> extends DocumentCodec<T> {
         }
     }
 
-    private InvalidConfigException refusal(IOException error) {
+    private InvalidConfigException refusal(IOException error, byte[] document) {
         if (error instanceof JsonMappingException e) {
             return new InvalidConfigException(path(e) + ": " + reason(e));
         }
         JsonLocation at = error instanceof JsonProcessingException e ? e.getLocation() : null;
-        return new InvalidConfigException(
-                syntaxError(error) + (at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr()));
+        return new InvalidConfigException(syntaxError(error)
+                + (at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr())
+                + likelyCause(error, document));
     }
 
     private String path(JsonMappingException e) {
@@ -158,7 +159,7 @@ public final class JacksonCodec<T> extends DocumentCodec<T> {
                 values.add(parser, parser.currentToken().name(), parser.getText(), parser.getTypeId() != null, width);
             }
         } catch (IOException e) {
-            throw refusal(e);
+            throw refusal(e, document);
         }
     }
 
@@ -169,7 +170,7 @@ public final class JacksonCodec<T> extends DocumentCodec<T> {
             return (isConfiguration ? reader.without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES) : valueReader)
                     .readValue(document);
         } catch (IOException e) {
-            throw refusal(e);
+            throw refusal(e, document);
         }
     }
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.Bytes;
 import io.quorate.Quorate;
 import io.quorate.breaker.CircuitBreakerOptions;
-import io.quorate.internal.PlainText;
+import io.quorate.internal.PropertiesFile;
 import io.quorate.spi.testing.ModelFixture;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -78,8 +78,9 @@ final class EditorTextTest {
         TEXTS.forEach(
                 (key, value) -> lines.append(key).append(" = ").append(value).append('\n'));
 
-        assertThat(PlainText.parseProperties(saved.bytes(lines.toString()))).isEqualTo(TEXTS);
-        assertThat(PlainText.parseProperties(saved.bytes("# of ana\n" + lines))).isEqualTo(TEXTS);
+        assertThat(PropertiesFile.read(saved.bytes(lines.toString())).values()).isEqualTo(TEXTS);
+        assertThat(PropertiesFile.read(saved.bytes("# of ana\n" + lines)).values())
+                .isEqualTo(TEXTS);
     }
 
     @ParameterizedTest
@@ -139,16 +140,16 @@ final class EditorTextTest {
 
     @Test
     void fileInAnotherEncodingIsRefusedWithAdvice() {
-        assertThatThrownBy(() -> PlainText.parseProperties("name=Größe\n".getBytes(StandardCharsets.ISO_8859_1)))
+        assertThatThrownBy(() -> PropertiesFile.read("name=Größe\n".getBytes(StandardCharsets.ISO_8859_1)))
                 .hasMessageContaining("not UTF-8; save it in that encoding");
     }
 
     @Test
     void escapedSpaceAtTheEndOfALineIsKept() {
-        String file = "escaped = a\\ \nboth = b\\  \nfolder = C:\\\\shop\\\\  \n";
+        String file = "escaped = a\\ \nboth = b \\ \nfolder = C:\\\\shop\\\\\n";
 
-        assertThat(PlainText.parseProperties(file.getBytes(StandardCharsets.UTF_8)))
-                .isEqualTo(Map.of("escaped", "a ", "both", "b ", "folder", "C:\\shop\\"));
+        assertThat(PropertiesFile.read(file.getBytes(StandardCharsets.UTF_8)).values())
+                .isEqualTo(Map.of("escaped", "a ", "both", "b  ", "folder", "C:\\shop\\"));
     }
 
     /** Documents without their white space. */

@@ -4,7 +4,8 @@ import io.quorate.Bytes;
 import io.quorate.cli.config.DocumentKeys.DottedNames;
 import io.quorate.config.ConfigEntries;
 import io.quorate.internal.PlainText;
-import io.quorate.internal.Printable;
+import io.quorate.internal.PropertiesFile;
+import io.quorate.internal.SyntaxMistakes;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -58,12 +59,13 @@ public enum ConfigFormat {
     /** Returns the configuration in a file; no entries if the file sets nothing. */
     ConfigEntries read(byte[] file) {
         if (this == PROPERTIES) {
-            Map<String, String> values = PlainText.parsePropertiesAsSpring(file);
-            if (values.keySet().stream().anyMatch(key -> key.startsWith("spring.config.activate."))) {
+            PropertiesFile properties = PropertiesFile.read(file);
+            if (properties.uncheckedValues().keySet().stream()
+                    .anyMatch(key -> key.startsWith("spring.config.activate."))) {
                 // The values of the last section would apply to all profiles.
                 throw new IllegalArgumentException("has sections for profiles, which only YAML can keep apart");
             }
-            return ConfigEntries.ofText(values);
+            return ConfigEntries.ofText(properties.values());
         }
         boolean isEmpty = this == RAW ? file.length == 0 : sections(file).isEmpty();
         return isEmpty ? ConfigEntries.EMPTY : ConfigEntries.of(Map.of(ConfigEntries.DOCUMENT, Bytes.of(file)));
@@ -85,10 +87,15 @@ public enum ConfigFormat {
 
     private List<Map<String, String>> sections(byte[] file, DottedNames dottedNames) {
         return switch (this) {
-            case YAML -> DocumentKeys.ofYaml(PlainText.decode(file), dottedNames);
-            case JSON -> DocumentKeys.ofJson(PlainText.decode(file), dottedNames);
+            case YAML -> DocumentKeys.ofYaml(text(file), dottedNames);
+            case JSON -> DocumentKeys.ofJson(text(file), dottedNames);
             case PROPERTIES, RAW -> throw new IllegalArgumentException("is neither YAML nor JSON; omit --flatten");
         };
+    }
+
+    private static String text(byte[] file) {
+        SyntaxMistakes.requireOneEncoding(PlainText.of(file));
+        return PlainText.decode(file);
     }
 
     /**
@@ -120,15 +127,9 @@ public enum ConfigFormat {
     private static byte[] properties(ConfigEntries entries) {
         StringBuilder text = new StringBuilder();
         entries.asMap()
-                .forEach((key, value) -> text.append(escaped(key).replaceAll("[ =:#!]", "\\\\$0"))
-                        .append('=')
-                        .append(escaped(new String(value.toByteArray(), StandardCharsets.UTF_8))
-                                .replaceAll("\\A | \\z", "\\\\ "))
+                .forEach((key, value) -> text.append(
+                                PropertiesFile.format(key, new String(value.toByteArray(), StandardCharsets.UTF_8)))
                         .append('\n'));
         return text.toString().getBytes(StandardCharsets.UTF_8);
-    }
-
-    private static String escaped(String text) {
-        return Printable.printable(text.replace("\\", "\\\\").replace("\n", "\\n"), Integer.MAX_VALUE);
     }
 }

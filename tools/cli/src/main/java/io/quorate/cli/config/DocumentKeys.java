@@ -1,5 +1,6 @@
 package io.quorate.cli.config;
 
+import io.quorate.internal.SyntaxMistakes;
 import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -16,6 +17,7 @@ import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
+import org.yaml.snakeyaml.reader.ReaderException;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -69,7 +71,10 @@ final class DocumentKeys {
             throw new IllegalArgumentException("is not valid YAML"
                     + (e instanceof MarkedYAMLException marked && marked.getProblemMark() != null
                             ? " in line " + (marked.getProblemMark().getLine() + 1)
-                            : ", or is too large or too deep"));
+                            : e instanceof ReaderException
+                                    ? ", because it has a control character"
+                                    : ", or is too large or too deep")
+                    + SyntaxMistakes.ofYaml(text));
         }
         return document.sections;
     }
@@ -88,10 +93,12 @@ final class DocumentKeys {
                 throw new IllegalArgumentException("continues after the end of its JSON");
             }
         } catch (JacksonException e) {
-            throw new IllegalArgumentException("is not valid JSON, or has a key twice"
-                    + (e.getLocation() == null
-                            ? ""
-                            : ", in line " + e.getLocation().getLineNr()));
+            String cause = SyntaxMistakes.ofJson(text);
+            String line = e.getLocation() == null
+                    ? ""
+                    : ", in line " + e.getLocation().getLineNr();
+            throw new IllegalArgumentException(
+                    "is not valid JSON" + (cause.isEmpty() ? ", or has a key twice" + line : cause));
         }
         document.endSection();
         return document.sections;

@@ -1,6 +1,7 @@
 package io.quorate.spring.internal.imports;
 
 import io.quorate.config.InvalidConfigException;
+import io.quorate.internal.SyntaxMistakes;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
@@ -48,7 +49,8 @@ final class ImportDocument {
             throw e;
         } catch (IOException | RuntimeException e) {
             // The parser's message repeats a line, which may contain a secret.
-            throw new InvalidConfigException("the document is not valid YAML or JSON");
+            throw new InvalidConfigException(
+                    "the document is not valid YAML or JSON" + SyntaxMistakes.ofYaml(document));
         }
     }
 

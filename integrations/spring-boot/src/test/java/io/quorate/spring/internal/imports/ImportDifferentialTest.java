@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.zaxxer.hikari.HikariDataSource;
 import io.quorate.config.ConfigEntries;
 import io.quorate.config.ConfigUpdate;
-import io.quorate.internal.PlainText;
+import io.quorate.internal.PropertiesFile;
 import io.quorate.support.Full;
 import io.quorate.support.Seeds;
 import java.io.IOException;
@@ -346,7 +346,7 @@ final class ImportDifferentialTest extends EarlyImportFixture {
         ConfigEntries entries = ConfigEntries.ofText(
                 file.toString().endsWith(".yml")
                         ? Map.of(ConfigEntries.DOCUMENT, text)
-                        : PlainText.parsePropertiesAsSpring(text.getBytes(UTF_8)));
+                        : PropertiesFile.read(text.getBytes(UTF_8)).uncheckedValues());
         prices.publish(ConfigUpdate.replaceAll(entries).force());
     }
 

@@ -1,0 +1,192 @@
+package io.quorate.internal;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.StringReader;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/**
+ * Reads a properties file with {@link Properties}, and finds the lines that it reads differently from what their author
+ * is likely to mean.
+ *
+ * <p>Each method throws an {@link IllegalArgumentException} whose message completes a sentence that names the file, and
+ * repeats no value.
+ */
+public final class PropertiesFile {
+
+    private static final Pattern BLANK_OR_COMMENT = Pattern.compile("(?s)[ \\t\\f]*+([#!].*)?");
+
+    /** The comment that {@link Properties#store} writes. */
+    private static final Pattern TIMESTAMP =
+            Pattern.compile("(?m)^#\\w{3} \\w{3} \\d\\d \\d\\d:\\d\\d:\\d\\d \\S+ \\d{4}$");
+
+    private static final Pattern KEY =
+            Pattern.compile("(?s)[ \\t\\f]*+(?:[^\\\\=: \\t\\f]|\\\\.)*+[ \\t\\f]*+[=:]?[ \\t\\f]*+");
+
+    /** Matches a backslash unless it is the second one of a pair. Group 1 contains the pairs before it. */
+    private static final String BACKSLASH = "(?<!\\\\)((?:\\\\\\\\)*+)\\\\";
+
+    private static final Pattern CONTINUED = Pattern.compile(BACKSLASH + "\\z");
+    private static final Pattern MALFORMED_UNICODE = Pattern.compile(BACKSLASH + "(?=u(?!\\p{XDigit}{4}))");
+    private static final Pattern NO_ESCAPE = Pattern.compile(BACKSLASH + "(?![tnrf\\s=:#!\"']|u\\p{XDigit}{4}|\\z)");
+    private static final Pattern ESCAPE = Pattern.compile("(?s)\\\\.");
+
+    /** A path whose first backslash happens to form an escape, such as {@code C:\temp} or {@code .\new}. */
+    private static final Pattern WINDOWS_PATH =
+            Pattern.compile("(?:(?<!\\w)[A-Za-z]:|\\A\\.\\.?)\\\\(?:(?:[trf]|(?<! .:\\\\)n)\\w|\\n|\\z)");
+
+    /** A path whose last backslash joins the next setting to it. */
+    private static final Pattern SWALLOWED_LINE = Pattern.compile("\\w\\\\\\n[\\w.-]++ *+= *+[^=\\s]");
+
+    private final List<Line> lines;
+
+    private PropertiesFile(List<Line> lines) {
+        this.lines = List.copyOf(lines);
+    }
+
+    /**
+     * A key and its value.
+     *
+     * @param number the number of the first line in the file, from 1
+     * @param source the text in the file, including the lines that continue it
+     * @param isStored whether {@link Properties#store} wrote the line, so that it has no typing mistake
+     */
+    public record Line(int number, String key, String value, String source, boolean isStored) {
+
+        /** Returns the value as it was typed, with its escapes. */
+        public String typedValue() {
+            return KEY.matcher(source).replaceFirst("");
+        }
+
+        /** Describes a backslash that is not meant as an escape. The result completes a sentence about the key. */
+        public Optional<String> backslashMistake() {
+            String typed = typedValue();
+            boolean isWrong = NO_ESCAPE.matcher(source).find()
+                    || WINDOWS_PATH.matcher(typed).find()
+                    || SWALLOWED_LINE.matcher(typed).find();
+            return isWrong && !isStored
+                    ? Optional.of("has a single backslash, which a properties file takes for an escape; write each"
+                            + " backslash as \\\\, or use / in a path")
+                    : Optional.empty();
+        }
+
+        private Optional<String> spaceMistake() {
+            String plain = ESCAPE.matcher(typedValue()).replaceAll("_");
+            boolean endsWithSpace = plain.endsWith(" ") || plain.endsWith("\t") || plain.endsWith("\f");
+            return endsWithSpace && !value.isEmpty() && !isStored
+                    ? Optional.of("has a space or a tab after its value; remove it, or put a backslash before it to"
+                            + " keep it")
+                    : Optional.empty();
+        }
+    }
+
+    /** Reads a file. It refuses only a wrong encoding. */
+    public static PropertiesFile read(byte[] file) {
+        String text = PlainText.of(file);
+        boolean hasTimestamp = TIMESTAMP.matcher(text).find();
+        List<String> all = text.lines().toList();
+        List<Line> lines = new ArrayList<>();
+        int next = 0;
+        while (next < all.size()) {
+            int number = ++next;
+            String first = all.get(number - 1);
+            if (!BLANK_OR_COMMENT.matcher(first).matches()) {
+                while (next < all.size() && CONTINUED.matcher(all.get(next - 1)).find()) {
+                    next++;
+                }
+                parse(number, String.join("\n", all.subList(number - 1, next)), hasTimestamp)
+                        .ifPresent(lines::add);
+            }
+        }
+        if (lines.stream().allMatch(Line::isStored)) {
+            // Properties.store does not escape a NUL when it writes to a Writer.
+            text = text.replace("\0", "");
+        }
+        SyntaxMistakes.requireOneEncoding(text);
+        PlainText.decode(file);
+        return new PropertiesFile(lines);
+    }
+
+    private static Optional<Line> parse(int number, String source, boolean hasTimestamp) {
+        try {
+            Properties one = new Properties();
+            // Properties would throw without naming the key. The line reports this backslash as a mistake.
+            one.load(new StringReader(MALFORMED_UNICODE.matcher(source).replaceAll("$1")));
+            boolean isStored = hasTimestamp && storedLines(one).contains(source);
+            return one.stringPropertyNames().stream()
+                    .findFirst()
+                    .map(key -> new Line(number, key, one.getProperty(key, ""), source, isStored));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("has a malformed \\uxxxx escape in line " + number, e);
+        }
+    }
+
+    /** Returns the lines that the two methods {@code store} write. */
+    private static List<String> storedLines(Properties properties) throws IOException {
+        StringWriter characters = new StringWriter();
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        properties.store(characters, null);
+        properties.store(bytes, null);
+        return (characters + bytes.toString(StandardCharsets.ISO_8859_1))
+                .lines()
+                .toList();
+    }
+
+    /** Returns the values as Spring reads them, without any check: the last line of a key wins. */
+    public Map<String, String> uncheckedValues() {
+        Map<String, String> values = new TreeMap<>();
+        lines.forEach(line -> values.put(line.key(), line.value()));
+        return values;
+    }
+
+    /** Returns the values. Refuses a repeated key, a backslash that is no escape, and a space after a value. */
+    public Map<String, String> values() {
+        for (Line line : lines()) {
+            Optional<String> mistake = line.backslashMistake().or(line::spaceMistake);
+            if (mistake.isPresent()) {
+                throw new IllegalArgumentException("is ambiguous in line " + line.number() + ": "
+                        + Printable.printable(line.key()) + " " + mistake.get());
+            }
+        }
+        return uncheckedValues();
+    }
+
+    /** Returns the lines that set a key. Refuses a repeated key. */
+    public List<Line> lines() {
+        Map<String, Integer> numbers = new HashMap<>();
+        for (Line line : lines) {
+            Integer earlier = numbers.put(line.key(), line.number());
+            if (earlier != null) {
+                throw new IllegalArgumentException("is ambiguous: " + Printable.printable(line.key())
+                        + " is there twice, in lines " + earlier + " and " + line.number() + "; leave one of them");
+            }
+        }
+        return lines;
+    }
+
+    /** Returns the line, without its end, from which {@link #values} returns this key and value. */
+    public static String format(String key, String value) {
+        String typed = escaped(value).replaceAll("\\A | \\z", "\\\\ ");
+        return escaped(key).replaceAll("[ =:#!]", "\\\\$0") + "="
+                + WINDOWS_PATH
+                        .matcher(typed)
+                        .replaceAll(
+                                path -> path.group().replace("\\n", "\\u000a").replace("\\", "\\\\"));
+    }
+
+    private static String escaped(String text) {
+        return Printable.printable(text.replace("\\", "\\\\").replace("\n", "\\n"), Integer.MAX_VALUE);
+    }
+}

@@ -1,0 +1,84 @@
+package io.quorate.internal;
+
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Names the usual causes for which a parser refuses YAML or JSON. The parser's own message cannot be shown, because it
+ * may repeat a secret.
+ *
+ * <p>Each result is empty, or is a clause to append to the report of the parser's failure. It repeats no value.
+ */
+public final class SyntaxMistakes {
+
+    private static final Pattern INDENTING_TAB = Pattern.compile("(?m)^ *+\\t[ \\t]*+\\S");
+    private static final Pattern BEGINS_AS_JSON = Pattern.compile("\\s*+[{\\[/]");
+
+    /** Matches a string, so that the search skips it, or the start of a comment as group 1. */
+    private static final String STRING_OR = "\"(?:[^\"\\\\\\n]|\\\\.)*+\"?|";
+
+    private static final Pattern COMMENT_IN_JSON = Pattern.compile(STRING_OR + "(//|/\\*|#)");
+    private static final Pattern COMMENT_IN_YAML = Pattern.compile(STRING_OR + "(?<!\\S)(//|/\\*)");
+
+    private SyntaxMistakes() {}
+
+    /** Explains why a JSON parser has refused a text. */
+    public static String ofJson(String text) {
+        return clause(encoding(text).or(() -> comment(text, COMMENT_IN_JSON)));
+    }
+
+    /** Explains why a YAML parser has refused a text, which may be JSON. */
+    public static String ofYaml(String text) {
+        boolean isJson = BEGINS_AS_JSON.matcher(text).lookingAt();
+        return clause(encoding(text)
+                .or(() -> isJson ? comment(text, COMMENT_IN_YAML) : Optional.empty())
+                .or(() -> tab(text)));
+    }
+
+    /**
+     * Refuses a text that contains undecoded UTF-16.
+     *
+     * @throws IllegalArgumentException with a message that completes a sentence that names the file
+     */
+    public static void requireOneEncoding(String text) {
+        Optional<String> mistake = encoding(text);
+        if (mistake.isPresent()) {
+            throw new IllegalArgumentException("is not UTF-8" + clause(mistake));
+        }
+    }
+
+    private static String clause(Optional<String> mistake) {
+        return mistake.map(cause -> ": " + cause).orElse("");
+    }
+
+    /** In UTF-16, each ASCII character has a zero byte. */
+    private static Optional<String> encoding(String text) {
+        int zero = text.indexOf('\0');
+        return zero < 0
+                ? Optional.empty()
+                : Optional.of(line(text, zero) + " has NUL characters, as in the UTF-16 that PowerShell's >> appends;"
+                        + " write the lines from there again, and save the file as UTF-8");
+    }
+
+    private static Optional<String> comment(String text, Pattern pattern) {
+        Matcher found = pattern.matcher(text);
+        while (found.find()) {
+            if (found.start(1) >= 0) {
+                return Optional.of(line(text, found.start()) + " has a comment, which JSON does not allow; remove it");
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<String> tab(String text) {
+        Matcher found = INDENTING_TAB.matcher(text);
+        return found.find()
+                ? Optional.of(line(text, found.start()) + " is indented with a tab; YAML needs spaces")
+                : Optional.empty();
+    }
+
+    private static String line(String text, int index) {
+        return "line " + text.substring(0, index + 1).lines().count();
+    }
+}
