@@ -15,6 +15,7 @@ final class SettingMistakes {
             "directory", "backup.directory", "key.file", "tls.directory", "tls.certificate", "tls.key", "tls.trusted");
     private static final Pattern COMMENT = Pattern.compile("\\A#|\\s(#|//)");
     private static final Pattern QUOTE = Pattern.compile("[\"'\u2018\u201C]");
+    private static final Pattern INVISIBLE_END = Pattern.compile("\\A[\\p{Z}\\p{Cf}]|[\\p{Z}\\p{Cf}]\\z");
     private static final Pattern CONTROL = Pattern.compile("[\\t\\n\\r\\f]");
     private static final Pattern CONTROL_ESCAPE = Pattern.compile("\\\\[tnrf]");
 
@@ -25,7 +26,7 @@ final class SettingMistakes {
         if (line.isStored()) {
             return Optional.empty();
         }
-        return commentOrQuotes(line.typedValue())
+        return strayCharacters(line.typedValue())
                 .map(mistake -> mistake + ". If the character belongs to the value, write it as \\#, \\\" or \\uXXXX")
                 .or(line::backslashMistake)
                 .or(() -> controlCharacter(line.typedValue().replace("\\\\", ""), CONTROL_ESCAPE));
@@ -34,14 +35,17 @@ final class SettingMistakes {
     /** Checks a path from a variable or a framework. Other values have no escapes there, so they stay as they are. */
     static Optional<String> of(String key, String value) {
         return PATHS.contains(key)
-                ? commentOrQuotes(value)
+                ? strayCharacters(value)
                         .map(mistake -> mistake + ". If the character belongs to the path, set the path in a member's"
                                 + " properties file, and escape the character")
                         .or(() -> controlCharacter(value, CONTROL))
                 : Optional.empty();
     }
 
-    private static Optional<String> commentOrQuotes(String typed) {
+    private static Optional<String> strayCharacters(String typed) {
+        if (INVISIBLE_END.matcher(typed.strip()).find()) {
+            return Optional.of("begins or ends with an invisible character, such as a no-break space; remove it");
+        }
         if (QUOTE.matcher(typed).lookingAt()) {
             return Optional.of("has quotes, which would be part of the value; remove them");
         }

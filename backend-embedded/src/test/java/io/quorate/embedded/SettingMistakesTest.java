@@ -40,6 +40,7 @@ final class SettingMistakesTest {
             data # on the SSD | comment
             data // SSD       | comment
             "data"            | quotes
+            \u00a0data        | no-break space
             'data'            | quotes
             """)
     void mistakeInAnySettingIsRefused(String value, String cause) {

@@ -14,9 +14,11 @@ import java.io.InputStreamReader;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -78,9 +80,14 @@ final class EditorTextTest {
         TEXTS.forEach(
                 (key, value) -> lines.append(key).append(" = ").append(value).append('\n'));
 
-        assertThat(PropertiesFile.read(saved.bytes(lines.toString())).values()).isEqualTo(TEXTS);
-        assertThat(PropertiesFile.read(saved.bytes("# of ana\n" + lines)).values())
-                .isEqualTo(TEXTS);
+        for (String comment : List.of("", "# of ana\n")) {
+            // A member strips its values in this way.
+            assertThat(PropertiesFile.read(saved.bytes(comment + lines)).lines().stream()
+                            .collect(Collectors.toMap(
+                                    PropertiesFile.Line::key,
+                                    line -> line.value().strip())))
+                    .isEqualTo(TEXTS);
+        }
     }
 
     @ParameterizedTest
