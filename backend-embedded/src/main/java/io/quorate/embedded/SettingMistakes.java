@@ -44,7 +44,7 @@ final class SettingMistakes {
 
     private static Optional<String> strayCharacters(String typed) {
         if (INVISIBLE_END.matcher(typed.strip()).find()) {
-            return Optional.of("begins or ends with an invisible character, such as a no-break space; remove it");
+            return Optional.of("has a no-break space or another invisible character at one end; remove it");
         }
         if (QUOTE.matcher(typed).lookingAt()) {
             return Optional.of("has quotes, which would be part of the value; remove them");
