@@ -7,7 +7,6 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.micrometer.core.instrument.distribution.TimeWindowMax;
 import io.quorate.Incubating;
 import io.quorate.QuorateListener;
@@ -27,6 +26,7 @@ import io.quorate.spi.SessionEvent.Result;
 import io.quorate.spi.SessionState;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -67,16 +67,25 @@ public final class QuorateMetrics implements QuorateListener, MeterBinder {
 
     private static final int WAIT_WINDOWS = 3;
 
-    /** Passes everything on to the registries of the application. */
-    private final CompositeMeterRegistry meters = new CompositeMeterRegistry();
+    private final Registries registries = new Registries();
+
+    private final Counters endedSessions =
+            counter("quorate.session.ended", "Sessions that the backend ended, with all that they held", Tags.empty());
+    private final Counters droppedEvents =
+            counter("quorate.events.dropped", "Events that are missing in the other meters", Tags.empty());
 
     private final Families<LockMeters> locks = new Families<>(this::lockMeters);
     private final Families<LeaderMeters> leaderships = new Families<>(this::leaderMeters);
     private final Families<JobMeters> jobs = new Families<>(this::jobMeters);
     private final Families<ConfigMeters> configs = new Families<>(this::configMeters);
     private final Families<BreakerMeters> breakers = new Families<>(this::breakerMeters);
-    private final Map<Operation, Map<Result, Timer>> operations = new ConcurrentHashMap<>();
-    private final Set<SessionId> connected = ConcurrentHashMap.newKeySet();
+    private final Map<Operation, Map<Result, Timers>> operations = new ConcurrentHashMap<>();
+    private final Set<SessionId> connected = gauge(
+            "quorate.session.connected",
+            "Sessions with a connection to the backend",
+            Tags.empty(),
+            ConcurrentHashMap.<SessionId>newKeySet(),
+            Set::size);
     private final ReentrantLock lock = new ReentrantLock();
     private final List<Event> early = new ArrayList<>();
     private volatile boolean bound;
@@ -95,19 +104,14 @@ public final class QuorateMetrics implements QuorateListener, MeterBinder {
         bindTo(registry);
     }
 
-    /** Adds a registry, which receives all meters from now on. */
+    /** Adds a registry, which receives all meters from now on. Its common tags and filters apply to them. */
     @Override
     public void bindTo(MeterRegistry registry) {
         lock.lock();
         try {
-            meters.add(registry);
+            registries.add(registry);
             if (!bound) {
                 clock = registry.config().clock();
-                Gauge.builder("quorate.session.connected", connected, Set::size)
-                        .description("Sessions with a connection to the backend")
-                        .register(meters);
-                endedSessions().increment(0);
-                droppedEvents().increment(0);
                 early.forEach(this::count);
                 early.clear();
                 bound = true;
@@ -115,15 +119,6 @@ public final class QuorateMetrics implements QuorateListener, MeterBinder {
         } finally {
             lock.unlock();
         }
-    }
-
-    private Counter endedSessions() {
-        return counter(
-                "quorate.session.ended", "Sessions that the backend ended, with all that they held", Tags.empty());
-    }
-
-    private Counter droppedEvents() {
-        return counter("quorate.events.dropped", "Events that are missing in the other meters", Tags.empty());
     }
 
     @Override
@@ -160,11 +155,11 @@ public final class QuorateMetrics implements QuorateListener, MeterBinder {
         } else if (event instanceof ConfigEvent.Adopted adopted) {
             configs.of(adopted.family()).revision().set(adopted.revision());
         } else if (event instanceof ConfigEvent.Rejected rejected) {
-            configs.of(rejected.family()).rejections().increment();
+            configs.of(rejected.family()).rejections().increment(1);
         } else if (event instanceof BreakerEvent ofBreaker) {
             onBreaker(breakers.of(ofBreaker.family()), ofBreaker);
         } else if (event instanceof EventsDropped dropped) {
-            droppedEvents().increment((double) dropped.count());
+            droppedEvents.increment((double) dropped.count());
         } else {
             onOwnership(event);
         }
@@ -211,9 +206,9 @@ public final class QuorateMetrics implements QuorateListener, MeterBinder {
             LeaderMeters leadership = leaderships.of(ended.family());
             add(leadership.active(), -1);
             noteIfLost(leadership.lastLoss(), ended.cause());
-            Counter terms = leadership.terms().get(ended.cause());
+            Counters terms = leadership.terms().get(ended.cause());
             if (terms != null) {
-                terms.increment();
+                terms.increment(1);
             }
         }
     }
@@ -243,7 +238,7 @@ public final class QuorateMetrics implements QuorateListener, MeterBinder {
             connected.remove(changed.session());
         }
         if (changed.state() == SessionState.EXPIRED) {
-            endedSessions().increment();
+            endedSessions.increment(1);
         }
     }
 
@@ -270,8 +265,8 @@ public final class QuorateMetrics implements QuorateListener, MeterBinder {
         count.updateAndGet(before -> Math.max(0, before + change));
     }
 
-    private static <E> void record(Map<E, Timer> timers, E outcome, Duration duration) {
-        Timer timer = timers.get(outcome);
+    private static <E> void record(Map<E, Timers> timers, E outcome, Duration duration) {
+        Timers timer = timers.get(outcome);
         if (timer != null) {
             timer.record(duration);
         }
@@ -280,9 +275,9 @@ public final class QuorateMetrics implements QuorateListener, MeterBinder {
     // ---------------------------------------------------------------- the meters of each recipe
 
     private record LockMeters(
-            Timer acquired,
-            Timer notAcquired,
-            Map<LossCause, Timer> held,
+            Timers acquired,
+            Timers notAcquired,
+            Map<LossCause, Timers> held,
             AtomicLong active,
             AtomicLong lastLoss,
             TimeWindowMax waitingSeconds) {}
@@ -307,7 +302,7 @@ public final class QuorateMetrics implements QuorateListener, MeterBinder {
                         TimeWindowMax::poll));
     }
 
-    private record LeaderMeters(AtomicLong active, AtomicLong lastLoss, Map<LossCause, Counter> terms) {}
+    private record LeaderMeters(AtomicLong active, AtomicLong lastLoss, Map<LossCause, Counters> terms) {}
 
     private LeaderMeters leaderMeters(String leadership) {
         Tags tags = Tags.of("leadership", leadership);
@@ -320,7 +315,10 @@ public final class QuorateMetrics implements QuorateListener, MeterBinder {
     }
 
     private record JobMeters(
-            Timer late, AtomicLong lastFailure, Map<String, Double> dueSeconds, Map<JobSnapshot.Outcome, Timer> runs) {}
+            Timers late,
+            AtomicLong lastFailure,
+            Map<String, Double> dueSeconds,
+            Map<JobSnapshot.Outcome, Timers> runs) {}
 
     private JobMeters jobMeters(String job) {
         // Prometheus uses the label "job" for the application, and would rename a tag of that name.
@@ -339,7 +337,7 @@ public final class QuorateMetrics implements QuorateListener, MeterBinder {
                         outcome -> timer("quorate.job.run", "Duration of runs", tags.and("outcome", outcome))));
     }
 
-    private record ConfigMeters(AtomicLong revision, AtomicLong refused, Counter rejections) {}
+    private record ConfigMeters(AtomicLong revision, AtomicLong refused, Counters rejections) {}
 
     private ConfigMeters configMeters(String config) {
         Tags tags = Tags.of("config", config);
@@ -362,10 +360,10 @@ public final class QuorateMetrics implements QuorateListener, MeterBinder {
             AtomicBoolean hasTotal,
             AtomicLong open,
             AtomicLong halfOpen,
-            Counter succeeded,
-            Counter failed,
-            Counter rejected,
-            Counter slow) {
+            Counters succeeded,
+            Counters failed,
+            Counters rejected,
+            Counters slow) {
 
         long closed() {
             return Math.max(0, (hasTotal.get() ? total.get() : 1) - open.get() - halfOpen.get());
@@ -393,26 +391,24 @@ public final class QuorateMetrics implements QuorateListener, MeterBinder {
                 counter(calls, ended, tags.and("outcome", "failed")),
                 counter(calls, ended, tags.and("outcome", "rejected")),
                 counter("quorate.breaker.slow.calls", "Calls that took too long", tags));
-        Gauge.builder(state, created, BreakerMeters::closed)
-                .description(present)
-                .tags(tags.and("state", "closed"))
-                .register(meters);
-        return created;
+        return gauge(state, present, tags.and("state", "closed"), created, BreakerMeters::closed);
     }
 
-    private Map<Result, Timer> operationMeters(Operation operation) {
+    private Map<Result, Timers> operationMeters(Operation operation) {
         Tags tags = Tags.of("kind", tagOf(operation));
         return each(
                 EnumSet.allOf(Result.class),
                 outcome -> timer("quorate.operation", "Operations on the backend", tags.and("outcome", outcome)));
     }
 
-    private Timer timer(String name, String description, Tags tags) {
-        return Timer.builder(name).description(description).tags(tags).register(meters);
+    private Timers timer(String name, String description, Tags tags) {
+        return new Timers(
+                registries.register(Timer.builder(name).description(description).tags(tags)::register));
     }
 
-    private Counter counter(String name, String description, Tags tags) {
-        return Counter.builder(name).description(description).tags(tags).register(meters);
+    private Counters counter(String name, String description, Tags tags) {
+        return new Counters(registries.register(
+                Counter.builder(name).description(description).tags(tags)::register));
     }
 
     private AtomicLong gauge(String name, String description, Tags tags) {
@@ -420,7 +416,8 @@ public final class QuorateMetrics implements QuorateListener, MeterBinder {
     }
 
     private <T> T gauge(String name, String description, Tags tags, T value, ToDoubleFunction<T> read) {
-        Gauge.builder(name, value, read).description(description).tags(tags).register(meters);
+        registries.register(
+                Gauge.builder(name, value, read).description(description).tags(tags)::register);
         return value;
     }
 
@@ -431,6 +428,20 @@ public final class QuorateMetrics implements QuorateListener, MeterBinder {
 
     private static String tagOf(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT);
+    }
+
+    /** One timer, as each registry has it. */
+    private record Timers(Collection<Timer> all) {
+        void record(Duration duration) {
+            all.forEach(timer -> timer.record(duration));
+        }
+    }
+
+    /** One counter, as each registry has it. */
+    private record Counters(Collection<Counter> all) {
+        void increment(double amount) {
+            all.forEach(counter -> counter.increment(amount));
+        }
     }
 
     /** The meters of one recipe by family. Bounded, because the names of locks may come from users. */

@@ -7,6 +7,8 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MockClock;
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Timer;
+import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import io.micrometer.core.instrument.config.MeterFilter;
 import io.micrometer.core.instrument.simple.SimpleConfig;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.Bytes;
@@ -220,6 +222,41 @@ final class QuorateMetricsTest {
                         .gauge()
                         .value())
                 .isEqualTo(10);
+    }
+
+    @Test
+    void tagsAndFiltersOfACompositeRegistryApply() {
+        MeterRegistry child = new SimpleMeterRegistry();
+        CompositeMeterRegistry composite = new CompositeMeterRegistry().add(child);
+        composite.config().commonTags("application", "shop").meterFilter(MeterFilter.denyNameStartsWith("quorate.job"));
+        QuorateMetrics tagged = new QuorateMetrics();
+        tagged.onEvent(new BreakerEvent.Changed("payments", State.CLOSED, State.OPEN, "failures"));
+
+        tagged.bindTo(composite);
+        tagged.onEvent(new LockEvent.Acquired("orders", 1, SECOND, 0));
+        tagged.onEvent(new JobEvent.Started("report", Instant.EPOCH, 1, SECOND));
+
+        assertThat(child.getMeters())
+                .extracting(Meter::getId)
+                .allMatch(id -> "shop".equals(id.getTag("application")))
+                .extracting(Meter.Id::getName)
+                .contains("quorate.lock.acquire", "quorate.breaker.state")
+                .noneMatch(name -> name.startsWith("quorate.job"));
+        assertThat(composite.get("quorate.lock.active").gauge().value()).isOne();
+    }
+
+    @Test
+    void eachRegistryCountsAnEventOnce() {
+        MeterRegistry second = new SimpleMeterRegistry();
+        metrics.bindTo(registry);
+        metrics.bindTo(new CompositeMeterRegistry().add(registry));
+        metrics.bindTo(registry);
+        metrics.bindTo(second);
+
+        metrics.onEvent(new EventsDropped(1));
+
+        assertThat(List.of(registry, second))
+                .allMatch(each -> each.get("quorate.events.dropped").counter().count() == 1);
     }
 
     /** A framework may create the client before the registry. */

@@ -61,8 +61,8 @@ public final class QuorateLockProvider implements ExtensibleLockProvider {
      * holders.
      *
      * @return the lock, or empty if the task must not run
-     * @throws QuorateException if the backend did not answer within the operation timeout of the client
-     * @throws LockException if the thread is interrupted; the task must not run
+     * @throws LockException if the backend fails or does not answer within the operation timeout of the client, or if
+     *     the thread is interrupted. The task must not run. A failure of the backend is the exception's cause
      */
     @Override
     public Optional<SimpleLock> lock(LockConfiguration configuration) {
@@ -70,6 +70,8 @@ public final class QuorateLockProvider implements ExtensibleLockProvider {
             return acquire(configuration);
         } catch (InterruptedException e) {
             throw interrupted(e);
+        } catch (QuorateException e) {
+            throw failed(e);
         }
     }
 
@@ -142,6 +144,11 @@ public final class QuorateLockProvider implements ExtensibleLockProvider {
                     .name();
             return "shedlock-" + UUID.nameUUIDFromBytes(escaped.getBytes(StandardCharsets.UTF_8));
         }
+    }
+
+    /** Returns the exception that ShedLock's own providers throw if their store fails. */
+    static LockException failed(QuorateException e) {
+        return new LockException("the backend of the lock has failed: " + e.getMessage(), e);
     }
 
     static LockException interrupted(InterruptedException e) {

@@ -2,6 +2,7 @@ package io.quorate.shedlock;
 
 import io.quorate.OutcomeUnknownException;
 import io.quorate.Quorate;
+import io.quorate.QuorateException;
 import io.quorate.Subscription;
 import io.quorate.TimeoutExceededException;
 import io.quorate.lease.LockLease;
@@ -86,6 +87,8 @@ final class TaskLock extends AbstractSimpleLock {
             }
             endLease();
             return Optional.empty();
+        } catch (QuorateException e) {
+            throw QuorateLockProvider.failed(e);
         } finally {
             decided.complete(null);
         }

@@ -1,9 +1,11 @@
 package io.quorate.shedlock;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Quorate;
+import io.quorate.QuorateException;
 import io.quorate.TimeoutExceededException;
 import io.quorate.spi.Session;
 import io.quorate.spi.testing.BackendFixture;
@@ -16,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
+import net.javacrumbs.shedlock.support.LockException;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -61,10 +64,30 @@ final class KeepAliveTest extends RecipeContract {
         advance(AT_MOST.dividedBy(2));
         isSilent = true;
 
-        assertThatThrownBy(() -> lock.extend(AT_MOST, Duration.ZERO)).isInstanceOf(TimeoutExceededException.class);
+        assertThatThrownBy(() -> lock.extend(AT_MOST, Duration.ZERO))
+                .isInstanceOf(LockException.class)
+                .hasCauseInstanceOf(TimeoutExceededException.class);
 
         advance(Duration.ofSeconds(1));
         lock(new QuorateLockProvider(open("rival"))).orElseThrow().unlock();
+    }
+
+    @Test
+    void lockThrowsLockExceptionDuringAnOutage() {
+        QuorateLockProvider provider = new QuorateLockProvider(openHolder());
+        isSilent = true;
+
+        assertThatThrownBy(() -> lock(provider))
+                .isInstanceOf(LockException.class)
+                .hasCauseInstanceOf(QuorateException.class);
+    }
+
+    @Test
+    void unlockDuringAnOutageDoesNotThrow() {
+        SimpleLock lock = lock(new QuorateLockProvider(openHolder())).orElseThrow();
+        isSilent = true;
+
+        assertThatCode(lock::unlock).doesNotThrowAnyException();
     }
 
     private void assertHeldUntilUnlocked(SimpleLock lock) {
