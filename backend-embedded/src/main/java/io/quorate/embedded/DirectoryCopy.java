@@ -1,5 +1,6 @@
 package io.quorate.embedded;
 
+import io.quorate.embedded.internal.log.disk.DirectoryContent;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -41,7 +42,7 @@ final class DirectoryCopy {
             for (Path child : children(from)) {
                 String name = child.getFileName().toString();
                 // Reading a lock file would release this process's lock.
-                if (!name.matches("aside-.*|lock|lock-jvm|lost\\+found")) {
+                if (!name.matches("aside-.*|lock|lock-jvm") && !DirectoryContent.isOfSystem(name)) {
                     copy(child, to.resolve(name));
                 }
             }

@@ -93,11 +93,27 @@ public final class EmbeddedBackendProvider implements BackendProvider {
     }
 
     static EnsembleOptions parse(URI uri) {
+        return parse(uri, File.separatorChar == '\\');
+    }
+
+    static EnsembleOptions parse(URI uri, boolean isWindows) {
         try {
-            return parts(uri);
+            return parts(isWindows ? withSlashBeforeDrive(uri) : uri);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(printable(uri + ": " + e.getMessage() + FORM), e);
         }
+    }
+
+    /** Turns {@code embedded:C:/data} into {@code embedded:/C:/data}, so that the drive is part of the URI's path. */
+    private static URI withSlashBeforeDrive(URI uri) {
+        String text = uri.toString();
+        if (!text.matches("(?i)embedded:[a-z]:(/|%5C).*")) {
+            return uri;
+        }
+        return URI.create(text.replaceFirst(":", ":/")
+                .replaceAll("(?i)%5C", "/")
+                .replace("[", "%5B")
+                .replace("]", "%5D"));
     }
 
     private static EnsembleOptions parts(URI uri) {
@@ -114,7 +130,8 @@ public final class EmbeddedBackendProvider implements BackendProvider {
         String rest = uri.getRawSchemeSpecificPart();
         String query = uri.isOpaque() ? rest.substring(rest.indexOf('?') + 1) : uri.getRawQuery();
         if (uri.isOpaque() && !rest.startsWith("?")) {
-            throw refused("the directory must be absolute, as in embedded:/var/lib/app");
+            throw refused(
+                    "the directory must be absolute, as in embedded:/var/lib/app or, on Windows, embedded:C:/data");
         }
         EnsembleOptions.Builder options = EnsembleOptions.builder(members(query == null ? "" : query));
         String path = uri.getPath();

@@ -114,8 +114,11 @@ public final class Backends {
             throw new IllegalArgumentException(
                     "a backend URI is not a JDBC URL; write postgresql://user@host:5432/database");
         }
-        // The name of a directory may have spaces.
+        // The name of a directory may have spaces, and on Windows a drive and backslashes.
         String escaped = uri.matches("(?i)embedded:/.*") ? uri.replace(" ", "%20") : withEscapedBrackets(uri);
+        if (uri.matches("(?i)embedded:/?[a-z]:.*")) {
+            escaped = uri.replace(" ", "%20").replace("\\", "%5C");
+        }
         try {
             // A scheme alone, as in embedded:, is no URI; with an empty query it is one.
             return new URI(uri.endsWith(":") ? escaped + "?" : escaped);

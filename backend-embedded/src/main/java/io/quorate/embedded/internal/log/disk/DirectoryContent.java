@@ -30,11 +30,29 @@ public enum DirectoryContent {
             Pattern.compile(ENSEMBLE_FILE + "|(" + MEMBER_PREFIX + "|" + STARTED_PREFIX + ")[1-9][0-9]?");
 
     /**
-     * Names that say nothing about the use: lock files, an unfinished {@link #ENSEMBLE_FILE}, and the directory that
-     * each new ext4 file system has. The same holds for files that were set aside.
+     * Names that say nothing about the use: lock files and an unfinished {@link #ENSEMBLE_FILE}. The same holds for
+     * files that were set aside.
      */
-    private static final Set<String> INSIGNIFICANT =
-            Set.of(Names.LOCK, Names.JVM_LOCK, ENSEMBLE_FILE + Names.TMP, "lost+found");
+    private static final Set<String> INSIGNIFICANT = Set.of(Names.LOCK, Names.JVM_LOCK, ENSEMBLE_FILE + Names.TMP);
+
+    private static final Pattern OF_SYSTEM = Pattern.compile(
+            String.join(
+                    "|",
+                    // macOS
+                    "\\.(DS_Store|_.*|localized|fseventsd|Spotlight-V100|DocumentRevisions-V100|TemporaryItems)",
+                    "\\.(Trashes|VolumeIcon\\.icns|apdisk|metadata_never_index)|Icon\r",
+                    // Windows
+                    "desktop\\.ini|Thumbs\\.db|System Volume Information|\\$RECYCLE\\.BIN",
+                    // Desktops of Linux
+                    "\\.(directory|Trash(-[0-9]+)?)",
+                    // File systems and file servers
+                    "lost\\+found|\\.(snapshots?|zfs|nfs\\p{XDigit}+)|@eaDir|#recycle|#snapshot"),
+            Pattern.CASE_INSENSITIVE);
+
+    /** Returns whether a desktop or a file system puts files of this name into directories without being asked. */
+    public static boolean isOfSystem(String name) {
+        return OF_SYSTEM.matcher(name).matches();
+    }
 
     /** Returns the use of a directory with these file names. */
     public static DirectoryContent of(List<String> names) {
@@ -49,7 +67,7 @@ public enum DirectoryContent {
 
     private static Optional<String> foreignName(List<String> names) {
         return names.stream()
-                .filter(name -> !INSIGNIFICANT.contains(name) && !name.startsWith(Names.ASIDE))
+                .filter(name -> !INSIGNIFICANT.contains(name) && !isOfSystem(name) && !name.startsWith(Names.ASIDE))
                 .findFirst();
     }
 

@@ -9,7 +9,6 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -96,13 +95,14 @@ public final class DirectoryLock {
      * Reads the id of the process that uses the directory. This process holds no lock then, so closing the channel
      * releases none.
      */
-    private static long readPid(Path directory) throws IOException {
+    private static long readPid(Path directory) {
         ByteBuffer digits = ByteBuffer.allocate(MAX_PID_DIGITS);
         try (FileChannel channel =
                 FileChannel.open(directory.resolve(Names.LOCK), StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS)) {
             channel.read(digits, 0);
             return Long.parseLong(new String(digits.array(), 0, digits.position(), StandardCharsets.US_ASCII).trim());
-        } catch (NumberFormatException | NoSuchFileException e) {
+        } catch (NumberFormatException | IOException e) {
+            // Windows forbids reading a locked file. The directory is in use all the same.
             return -1;
         }
     }
