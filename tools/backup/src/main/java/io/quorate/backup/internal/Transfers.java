@@ -311,8 +311,9 @@ public final class Transfers {
                     "that backend keeps its data only in memory; name a directory, as in embedded:/var/lib/app");
         }
         if (Backends.startsMember(uri)) {
-            throw new TransferRefusedException("a member: URI would start that member only for the move; name the"
-                    + " ZooKeeper port of a running member, or pass the backend of one");
+            throw new TransferRefusedException("a member: URI would start that member only for the move; run each"
+                    + " member without the application, as quorate serve --config FILE does, and name the ZooKeeper"
+                    + " port of one, or pass its backend. Start the application on their directories after the move");
         }
         try (Backend target = Backends.create(uri)) {
             return move(target, locationOf(uri), options);

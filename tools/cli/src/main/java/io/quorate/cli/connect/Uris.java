@@ -19,8 +19,10 @@ public final class Uris {
      * @throws IllegalArgumentException if it names a directory without data
      */
     public static String existing(String uri) {
-        if (uri.matches("(?i)embedded:/.*")) {
-            String directory = URI.create(uri.replace(" ", "%20")).getPath();
+        if (uri.matches("(?i)embedded:(/|[a-z]:[/\\\\]).*")) {
+            String escaped = uri.replace(" ", "%20").replace("\\", "%5C");
+            String directory = URI.create(escaped.replaceFirst("(?i)^embedded:(?!/)", "embedded:/"))
+                    .getPath();
             // Unlike Path.of, File accepts the slash before a Windows drive, as in /C:/data.
             if (!hasData(new File(directory).toPath())) {
                 throw new IllegalArgumentException(
@@ -36,6 +38,16 @@ public final class Uris {
             throw new IllegalArgumentException("a member: URI would start that member inside this command. Set"
                     + " zookeeper.port in its file, and connect to the running member with zookeeper://localhost:PORT."
                     + " The commands members, member and serve take the file with --config");
+        }
+    }
+
+    /** Refuses a target of a move that would start a member, and names the steps that lead there. */
+    public static void refuseMemberAsTarget(String uri) {
+        if (Backends.startsMember(uri)) {
+            throw new IllegalArgumentException("a member: URI would start that member inside this command. To move to"
+                    + " members, do not start the application on them yet. Run quorate serve --config FILE for each"
+                    + " member, and move to the zookeeper:// URI that one of them prints. Then stop those processes,"
+                    + " and start the application on their directories");
         }
     }
 

@@ -52,7 +52,7 @@ public final class MoveCommand extends Subcommand implements Callable<Integer> {
         if (to.isEmpty() && !cancel) {
             throw new IllegalArgumentException("name the new backend with --to, or give --cancel");
         }
-        Uris.refuseMember(to);
+        Uris.refuseMemberAsTarget(to);
         Credentials given = credentials.with(parent.environment());
         try (Quorate quorate = cancel ? parent.openWithoutSetup() : parent.openLazily()) {
             return transfer.run(
