@@ -3,6 +3,7 @@ package io.quorate.embedded;
 import static io.quorate.internal.Printable.printable;
 
 import io.quorate.embedded.internal.log.disk.DirectoryContent;
+import io.quorate.internal.Booleans;
 import io.quorate.internal.Durations;
 import io.quorate.internal.PropertiesFile;
 import java.io.IOException;
@@ -241,10 +242,11 @@ final class SettingsReader {
 
     boolean flag(String key, boolean otherwise) {
         String value = optional(key).orElse(Boolean.toString(otherwise));
-        if (!value.equals("true") && !value.equals("false")) {
+        try {
+            return Booleans.parse(value);
+        } catch (IllegalArgumentException e) {
             throw refused(key, "must be true or false, not \"" + value + "\"");
         }
-        return value.equals("true");
     }
 
     long number(String key, long otherwise, long least, long most) {
@@ -267,8 +269,7 @@ final class SettingsReader {
     Optional<Duration> time(String key, Consumer<Duration> check) {
         return optional(key).map(value -> {
             try {
-                // Forms such as 1m30s or 0.5s become ISO 8601 with this prefix.
-                Duration time = Durations.parse(value.matches("(?i)(-?[0-9.]+[hms])+") ? "PT" + value : value);
+                Duration time = Durations.parse(value);
                 check.accept(time);
                 return time;
             } catch (DateTimeException | ArithmeticException e) {

@@ -1,16 +1,11 @@
 package io.quorate.internal;
 
-import java.io.IOException;
-import java.io.StringReader;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
-import java.util.Properties;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads text as editors save it: UTF-8, or UTF-16 if it begins with a byte order mark. The mark is not part of the
@@ -24,9 +19,6 @@ public final class PlainText {
 
     /** The mark of UTF-8 in a file that was read as ISO 8859-1. */
     private static final String MISREAD_MARK = "\u00EF\u00BB\u00BF";
-
-    /** The unescaped spaces at the end of a line. The group contains the escaped characters before them. */
-    private static final Pattern TRAILING_SPACES = Pattern.compile("((?<!\\\\)(?:\\\\.)*+)[ \\t\\f]++(?=[\\r\\n]|\\z)");
 
     private PlainText() {}
 
@@ -46,59 +38,6 @@ public final class PlainText {
                     charsetOf(bytes).newDecoder().decode(ByteBuffer.wrap(bytes)).toString());
         } catch (CharacterCodingException e) {
             throw new IllegalArgumentException("is not UTF-8; save it in that encoding", e);
-        }
-    }
-
-    /**
-     * Returns the keys and values of a properties file. Spaces at the end of a line count only if they are escaped.
-     *
-     * @throws IllegalArgumentException if the file is malformed or has a key twice; the message completes a sentence
-     *     that names the file, and never repeats a value
-     */
-    public static Map<String, String> parseProperties(byte[] file) {
-        CheckedProperties loaded = load(TRAILING_SPACES.matcher(decode(file)).replaceAll("$1"));
-        if (loaded.repeated != null) {
-            throw new IllegalArgumentException(Printable.printable(
-                    "is ambiguous: " + loaded.repeated + " is there twice; leave one of the lines"));
-        }
-        return loaded.toMap();
-    }
-
-    /** Works as {@link #parseProperties}, but as in Spring the last line of a key wins and all spaces count. */
-    public static Map<String, String> parsePropertiesAsSpring(byte[] file) {
-        return load(decode(file)).toMap();
-    }
-
-    private static CheckedProperties load(String text) {
-        CheckedProperties loaded = new CheckedProperties();
-        try {
-            loaded.load(new StringReader(text));
-        } catch (IOException | IllegalArgumentException e) {
-            throw new IllegalArgumentException("has a malformed \\uxxxx escape", e);
-        }
-        return loaded;
-    }
-
-    /** Notices a repeated key, for which {@link Properties} keeps the last value in silence. */
-    private static final class CheckedProperties extends Properties {
-        private static final long serialVersionUID = 1L;
-
-        private @Nullable String repeated;
-
-        Map<String, String> toMap() {
-            Map<String, String> values = new TreeMap<>();
-            stringPropertyNames().forEach(key -> values.put(key, getProperty(key)));
-            return values;
-        }
-
-        @Override
-        @SuppressWarnings("UnsynchronizedOverridesSynchronized") // Only one thread sees an instance.
-        public @Nullable Object put(Object key, Object value) {
-            Object before = super.put(key, value);
-            if (before != null) {
-                repeated = key.toString();
-            }
-            return before;
         }
     }
 
