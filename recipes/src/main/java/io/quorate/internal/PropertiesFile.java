@@ -42,11 +42,12 @@ public final class PropertiesFile {
     private static final Pattern ESCAPE = Pattern.compile("(?s)\\\\.");
 
     /** A path whose first backslash happens to form an escape, such as {@code C:\temp} or {@code .\new}. */
-    private static final Pattern WINDOWS_PATH =
-            Pattern.compile("(?:(?<!\\w)[A-Za-z]:|\\A\\.\\.?)\\\\(?:(?:[trf]|(?<! .:\\\\)n)\\w|\\n|\\z)");
+    private static final Pattern WINDOWS_PATH = Pattern.compile(
+            "(?:(?<![\\w\\p{L}\\p{M}%])[A-Za-z]:|\\A\\.\\.?)\\\\(?:(?:[trf]|(?<! .:\\\\)n)\\w|\\n|\\z)");
 
-    /** A path whose last backslash joins the next setting to it. */
-    private static final Pattern SWALLOWED_LINE = Pattern.compile("\\w\\\\\\n[\\w.-]++ *+= *+[^=\\s]");
+    /** A path whose last backslash joins the next setting to it, but no line of a text or of Base64. */
+    private static final Pattern SWALLOWED_LINE =
+            Pattern.compile("\\w(?<![^\\\\]\\\\n)\\\\\\n[\\w.-]++ *+= *+(?!\\\\[nr\\n])[^=\\s]");
 
     private final List<Line> lines;
 
