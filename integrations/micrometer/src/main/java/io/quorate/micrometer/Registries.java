@@ -22,11 +22,19 @@ final class Registries {
     private final List<MeterRegistry> registries = new ArrayList<>();
     private final List<Registration<?>> registrations = new ArrayList<>();
 
-    /** Adds a registry. A composite replaces the registries that it contains, which would otherwise count twice. */
+    /**
+     * Adds a registry, so that none counts twice. A composite replaces the registries that it contains. If it shares
+     * children with another composite, only its other children are added.
+     */
     void add(MeterRegistry added) {
         lock.lock();
         try {
             if (registries.stream().anyMatch(known -> contains(known, added))) {
+                return;
+            }
+            if (added instanceof CompositeMeterRegistry composite
+                    && registries.stream().anyMatch(known -> !contains(added, known) && overlaps(known, added))) {
+                composite.getRegistries().forEach(this::add);
                 return;
             }
             registries.removeIf(known -> contains(added, known));
@@ -41,6 +49,12 @@ final class Registries {
         return outer.equals(inner)
                 || (outer instanceof CompositeMeterRegistry composite
                         && composite.getRegistries().stream().anyMatch(child -> contains(child, inner)));
+    }
+
+    private static boolean overlaps(MeterRegistry one, MeterRegistry other) {
+        return contains(one, other)
+                || (other instanceof CompositeMeterRegistry composite
+                        && composite.getRegistries().stream().anyMatch(child -> overlaps(one, child)));
     }
 
     /** Registers a meter, and returns a live view of its instances, one for each registry. */
