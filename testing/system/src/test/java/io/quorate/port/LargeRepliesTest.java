@@ -21,6 +21,7 @@ import io.quorate.spi.WatchBatch;
 import io.quorate.support.Gate;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -166,7 +167,8 @@ final class LargeRepliesTest {
 
             assertThat(page.corrections().values())
                     .hasSize(ENTRIES)
-                    .allMatch(item -> LARGE.equals(item.orElseThrow().entry().value()));
+                    .allMatch(item ->
+                            Objects.equals(LARGE, item.orElseThrow().entry().value()));
         }
     }
 
