@@ -23,8 +23,8 @@ import java.util.concurrent.TimeUnit;
  */
 public final class Benchmarks {
 
-    private static final Path PAGE = Path.of("docs", "maintainers", "benchmarks.md");
-    private static final Path CHART = Path.of("docs", "maintainers", "benchmarks.svg");
+    private static final Path PAGE = Path.of("docs", "benchmarks.md");
+    private static final Path CHART = Path.of("docs", "images", "benchmarks.svg");
 
     /**
      * How often the warm-up passes through all loads, so that the compiler has seen each of them before it finishes.

@@ -39,7 +39,7 @@ final class GuideTest {
     private static final Pattern NO_CODE =
             Pattern.compile("(?s)\"\"\".*?\"\"\"|\"(?:\\\\.|[^\"\\\\])*+\"|'\\\\?.'|//[^\n]*|/\\*.*?\\*/");
 
-    private final Page promises = Page.read(Page.DOCS.resolve("maintainers/promises.md"));
+    private final Page promises = Page.read(Page.ROOT.resolve("testing/promises.md"));
 
     /** The text of each source file after its package line, with single spaces. */
     private final Map<Path, String> sources = new HashMap<>();
@@ -56,6 +56,7 @@ final class GuideTest {
     static Stream<Page> pages() throws IOException {
         List<Path> pages = new ArrayList<>(files(Page.DOCS, ".md"));
         pages.addAll(files(Page.ROOT.resolve("samples"), ".md"));
+        pages.add(Page.ROOT.resolve("testing/promises.md"));
         try (Stream<Path> files = Files.list(Page.ROOT)) {
             files.map(file -> Files.isDirectory(file) ? file.resolve("README.md") : file)
                     .filter(file -> file.toString().endsWith(".md") && Files.exists(file))
@@ -188,7 +189,7 @@ final class GuideTest {
     @Test
     void everyRowLinksATestOrABenchmark() {
         assertThat(rows(promises))
-                .filteredOn(row -> !row.get(1).matches(".*(\\.java\\)|\\(benchmarks\\.md#).*"))
+                .filteredOn(row -> !row.get(1).matches(".*(\\.java\\)|/benchmarks\\.md#).*"))
                 .isEmpty();
     }
 
