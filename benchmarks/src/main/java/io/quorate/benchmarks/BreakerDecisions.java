@@ -16,7 +16,7 @@ public final class BreakerDecisions {
 
     /** Runs all outages, and writes the tables of the page. */
     public static void main(String[] args) throws IOException {
-        Page page = new Page(Path.of("docs/maintainers/breaker-benchmark.md"));
+        Page page = new Page(Path.of("docs/benchmarks.md"));
         page.replace("quorate", table((client, isShared) -> SimulatedBreaker.quorate(client)));
         page.replace("resilience4j", table(SimulatedBreaker::resilience4j));
     }

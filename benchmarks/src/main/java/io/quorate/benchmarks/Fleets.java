@@ -58,8 +58,8 @@ public final class Fleets {
             fleets.measure(subject, Integer.parseInt(parts[1]), phases.isEmpty() ? EnumSet.allOf(Phase.class) : phases);
         }
         if (args.length == 0) {
-            new Page(Path.of("docs/maintainers/fleet-benchmark.md")).replace("fleets", fleets.tables);
-            Files.write(Path.of("docs/maintainers/fleet-benchmark.svg"), fleets.chart());
+            new Page(Path.of("docs/benchmarks.md")).replace("fleets", fleets.tables);
+            Files.write(Path.of("docs/images/fleet-benchmark.svg"), fleets.chart());
         }
     }
 

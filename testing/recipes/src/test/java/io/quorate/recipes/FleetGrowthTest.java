@@ -82,7 +82,7 @@ final class FleetGrowthTest extends ModelClients {
                         .asyncTask(run -> work())
                         .build(client)
                         .start());
-            // Simultaneous updates of one value conflict and repeat. docs/scale.md names that limit.
+            // Simultaneous updates of one value conflict and repeat. docs/benchmarks.md names that limit.
             case ATOMIC_LONG ->
                 fleet.forEach(client -> await(client.atomicLong(NAME).addAndGetAsync(1)));
             case ATOMIC_VALUE ->
