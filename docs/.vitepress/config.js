@@ -53,7 +53,7 @@ export default defineConfig({
     logo: '/icon.svg',
     nav: [
       { text: 'Install', link: '/install' },
-      { text: 'Glossary', link: '/glossary' },
+      { text: 'Concepts', link: '/concepts' },
       { text: 'Javadoc', items: javadoc },
     ],
     sidebar: sidebar(),
