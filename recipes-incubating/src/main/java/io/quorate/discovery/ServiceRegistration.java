@@ -28,6 +28,9 @@ import java.util.concurrent.CompletableFuture;
  * has expired or its entry was deleted. A lost connection alone does not remove the instance. If an outage lasts so
  * long that the session may have expired, the state returns to {@code JOINING} before callers can miss the instance.
  * Safe for use by many threads.
+ *
+ * <p>The backend keeps one empty entry named {@code ~closed} for each service, even after all instances have stopped.
+ * Remove it with {@code Admin.delete} when you retire the service.
  */
 @Incubating
 public interface ServiceRegistration extends RecipeHandle {

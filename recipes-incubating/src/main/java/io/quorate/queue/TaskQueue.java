@@ -258,7 +258,8 @@ public interface TaskQueue {
          * delays, a task that always fails is set aside after 12 minutes.
          *
          * <p>The first failure of a task always counts. Further ones do not while their consumer finishes no task at
-         * all, and others do or have not tried this task yet. So a broken instance cannot get good tasks set aside.
+         * all, and others do or have not tried this task yet. So a broken instance can get a good task set
+         * aside only if this value is 1, if the other consumers finish no task for an hour, or if it keeps restarting.
          */
         public Builder maxDeliveries(int value) {
             this.maxDeliveries = Bounds.requireBetween("the number of deliveries", value, 1, StoredTask.MAX_DELIVERIES);
@@ -268,7 +269,8 @@ public interface TaskQueue {
         /**
          * Sets how long a task waits that has failed on this client. After its first failure, a task is delivered again
          * at once. After the second one it waits for the first delay, which then doubles with each failure. The delay
-         * applies to all consumers.
+         * applies to all consumers. It counts down only while a consumer is running, so choose a short delay if your
+         * consumers are short-lived.
          *
          * @param first 0 to 1 day, in whole milliseconds; 1 second by default. With 0, a task never waits
          * @param longest the first delay to 1 day; 30 seconds by default

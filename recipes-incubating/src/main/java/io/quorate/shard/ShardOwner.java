@@ -194,6 +194,9 @@ public interface ShardOwner extends CompetingRecipe {
          * Sets how long the shards of this instance are reserved after it has disappeared, for an instance with the
          * same owner name; 0 to 1 day, 0 by default. A restart within that time moves no shard. Meanwhile no instance
          * serves them.
+         *
+         * <p>If the instance will not return, delete the entry {@code /shards/NAME/plan} to free its shards early.
+         * Quorate rebuilds that entry from the current owners.
          */
         public Builder returnGrace(Duration grace) {
             this.returnGrace = Bounds.requireBetween("the return grace", grace, Duration.ZERO, MAX_TIME);

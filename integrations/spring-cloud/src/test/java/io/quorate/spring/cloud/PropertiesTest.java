@@ -16,7 +16,7 @@ import org.springframework.boot.json.JsonParserFactory;
 final class PropertiesTest {
 
     private static final Path METADATA = Path.of("target/classes/META-INF/spring-configuration-metadata.json");
-    private static final Path GUIDE = Path.of("../../docs/guide/spring-cloud.md");
+    private static final Path GUIDE = Path.of("../../docs/guide/discovery.md");
     private static final Pattern ROW =
             Pattern.compile("(?m)^\\| `((?:quorate\\.discovery|spring\\.cloud)\\.[a-z.-]+)` \\| (?:`([^`]+)`|–) \\|");
 
