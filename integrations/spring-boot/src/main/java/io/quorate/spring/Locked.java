@@ -56,6 +56,54 @@ import java.lang.annotation.Target;
  * cancels a {@code Mono} or a coroutine. It stops the work of a future only if that is a
  * {@link io.quorate.lease.StoppableFuture}. Calling such a method inside a transaction fails with
  * {@link IllegalStateException}.
+ *
+ * <p>To return a {@code StoppableFuture}, declare the return type as {@code CompletableFuture}. An annotation such as
+ * {@code @CacheEvict} replaces your future with a plain one, so put that annotation on the caller, or return a
+ * {@code Mono}. A method that returns a future keeps waiting for its lock if its caller loses a lock or a leadership,
+ * so call {@code ensureHeld()} on the caller's lease at the start of the method. If the method itself has
+ * {@code @LeaderOnly}, Quorate checks that leadership for you.
+ *
+ * <h2>Calls on {@code this}</h2>
+ *
+ * <p>Quorate looks for such calls of {@code @Locked} and {@code @LeaderOnly} methods in the class files of the bean's
+ * class and its supertypes. It follows helper methods, and lambdas that you pass to a method of the JDK or Spring. It
+ * accepts a call that may be protected:
+ *
+ * <ul>
+ *   <li>The call goes through the bean's proxy, which you can inject into the bean itself with {@code @Lazy}.
+ *   <li>The caller has the same annotation, or is a non-public helper of such methods. The call takes no second lock,
+ *       even if the two methods name different locks.
+ *   <li>The caller uses a lock itself. For {@code @LeaderOnly}, the caller uses a leadership or {@code CurrentLease}.
+ *   <li>You pass the call as a lambda to your own code, or it follows a call of your own code and is in a {@code try}
+ *       with resources or {@code finally}.
+ * </ul>
+ *
+ * <p>Quorate does not see a call from a nested or anonymous class, or through a variable to which you have assigned
+ * {@code this}. It checks nothing if it cannot read a class file, as in a native image.
+ *
+ * <p>The proxy's fields are not initialized, so call the bean's methods instead of reading its fields. If the bean is a
+ * Mockito spy, stub the object that {@code AopTestUtils.getUltimateTargetObject(spy)} returns.
+ *
+ * <h2>Interrupts and transactions</h2>
+ *
+ * <p>If the lease of an annotated method has ended and a transaction throws {@code InterruptedException}, Spring rolls
+ * back. The caller gets that exception, and Quorate sets the thread's interrupt flag again. A {@code @Locked} method
+ * whose own lock is lost throws {@code OwnershipLostException} instead. The repeated interrupt has three limits:
+ *
+ * <ul>
+ *   <li>If an item of a batch saves something in its {@code finally} block, Quorate refuses that second transaction.
+ *       Its exception replaces the {@code InterruptedException}, and the flag is not set. A loop that skips failed
+ *       items continues, although it commits nothing. Call {@code ensureHeld()} before each item, outside the
+ *       {@code try} block.
+ *   <li>Cleanup that blocks after a refused transaction sees the interrupt, and may end early. Clear the flag before
+ *       the cleanup, and set it again afterwards.
+ *   <li>On a virtual thread, the interrupt can close the connection while Spring rolls back an outer transaction or
+ *       resets the isolation level. The outer call then fails with the driver's exception. Nothing is committed, and
+ *       the pool replaces the connection.
+ * </ul>
+ *
+ * <p>If you acquired the lease without an annotation, your {@code TransactionFence} refuses the commit with an
+ * {@code OwnershipLostException}. The fence repeats the interrupt only if it is a bean.
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)
