@@ -57,6 +57,10 @@ import java.util.function.Supplier;
  * uses the newest valid revision from the configuration's history, or from the local copy that you can enable with
  * {@link Builder#lastGoodFile}.
  *
+ * <p>If ZooKeeper already has nodes below {@code /config/NAME}, the watcher reads them as revision 0, and follows their
+ * changes. The first publish copies those nodes. From then on, the watcher ignores changes to the original nodes, and
+ * logs a warning.
+ *
  * @param <T> the type of the decoded configuration, which must be immutable
  */
 public interface ConfigWatcher<T> extends Watcher<ConfigSnapshot<T>> {
@@ -259,6 +263,9 @@ public interface ConfigWatcher<T> extends Watcher<ConfigSnapshot<T>> {
          *
          * <p>Only the file's owner can read the file, because it may contain secrets. A watcher refuses a file that was
          * written for another backend or namespace.
+         *
+         * <p>If the file exists but is damaged, the watcher does not use your record's defaults instead.
+         * {@code current()} then throws until the backend answers.
          */
         public Builder<T> lastGoodFile(Path value) {
             this.lastGoodFile = Optional.of(requireNonNull(value, "lastGoodFile"));
