@@ -13,7 +13,14 @@ import io.quorate.recipe.RecipeHost;
  *
  * <p>If the breaker is open in several instances, they take turns to make the trial calls. An instance that does not
  * get a turn makes its own trial calls after at most three times its {@code waitDurationInOpenState}. If an operator
- * overrides the breaker's state, the override applies to all instances.
+ * overrides the breaker's state, the override applies to all instances. It stops applying to a breaker that you remove
+ * from its registry, or whose client you close.
+ *
+ * <p>Resilience4j does not reveal how long a breaker would have stayed open, so Quorate calls your
+ * {@code waitIntervalFunctionInOpenState} again. If that function adds jitter, Quorate gets a different duration.
+ *
+ * <p>Quorate does not notice {@code transitionToOpenStateFor} on a breaker that is already open, and can overwrite the
+ * duration that you passed. Use {@code transitionToForcedOpenState} or an override instead.
  */
 @Incubating
 public final class QuorateResilience4j {
