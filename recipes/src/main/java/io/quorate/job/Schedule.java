@@ -23,6 +23,13 @@ import java.util.Optional;
  * schedule. The new schedule applies from the call of {@link ScheduledJob#start()}, so the job does not treat its
  * earlier due times as missed runs.
  *
+ * <p>While instances have different schedules, runs still start in the order of their due times. Once the new
+ * schedule's run for 10:05 has started, the job skips a late run of the old schedule for 10:00. After you roll back to
+ * the old schedule, the job makes up for missed runs only if the first of them is within the job's {@code tolerance}.
+ *
+ * <p>To detect a change of a custom schedule, the job compares about 260 of its due times in the next five weeks. Two
+ * custom schedules that differ only at other times may count as the same schedule.
+ *
  * <p><b>Your own implementation.</b> Each instance computes the due times by itself, so the result of {@link #next}
  * must depend only on its argument. The job also calls {@code next} with future instants, and compares the results
  * after a restart to detect whether your schedule has changed. Building a job fails if repeated calls return different

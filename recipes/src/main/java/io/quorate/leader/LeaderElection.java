@@ -48,6 +48,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The callbacks for a term run in this order: {@code onElected}, then {@code onStop} when the task has to stop, then
  * {@code onLost} if the leadership is lost. All of them run before {@code onElected} for the next term.
  *
+ * <p>Don't block in a listener or in an {@code asyncTask}. Until that code returns, the election cannot start the
+ * {@code asyncTask} again, even if this instance is elected again.
+ *
  * <p>If your task ignores the request to stop for the whole {@linkplain Builder#closeTimeout close timeout}, the
  * election's state becomes {@link RecipeState#DEGRADED}. If the session then ends or an operator evicts the leader, the
  * election stops waiting for that task. By default, it joins the queue again, although the old task is still running.
