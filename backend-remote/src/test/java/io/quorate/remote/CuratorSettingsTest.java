@@ -199,8 +199,8 @@ final class CuratorSettingsTest {
 
     @Test
     void guideListsTheSameDifferences() throws Exception {
-        String section = Files.readString(Path.of("../docs/guide/backends.md"))
-                .split("### Your Curator builder", -1)[1]
+        String section = Files.readString(Path.of("../docs/guide/zookeeper.md"))
+                .split("## Your Curator builder", -1)[1]
                 .split("\n#", -1)[0];
         Set<String> listed = section.lines()
                 .filter(line -> line.startsWith("| `"))
