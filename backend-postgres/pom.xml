@@ -46,6 +46,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- Druid, Agroal and Tomcat's pool lend dead connections, which HikariCP does not. -->
       <groupId>com.alibaba</groupId>
       <artifactId>druid</artifactId>
       <scope>test</scope>

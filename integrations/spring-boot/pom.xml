@@ -164,6 +164,7 @@
       </exclusions>
     </dependency>
     <dependency>
+      <!-- Measures a document before Spring Boot expands it. -->
       <groupId>org.yaml</groupId>
       <artifactId>snakeyaml</artifactId>
       <optional>true</optional>
@@ -179,6 +180,7 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <!-- For the lease parameters of controllers. -->
       <groupId>org.springframework</groupId>
       <artifactId>spring-webmvc</artifactId>
       <optional>true</optional>
@@ -215,6 +217,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- A rollout reads the status of an observed response. -->
       <groupId>jakarta.servlet</groupId>
       <artifactId>jakarta.servlet-api</artifactId>
       <scope>provided</scope>
@@ -227,6 +230,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- A library that wraps all property sources. -->
       <groupId>com.github.ulisesbocchio</groupId>
       <artifactId>jasypt-spring-boot-starter</artifactId>
       <version>3.0.5</version>

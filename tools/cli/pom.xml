@@ -74,6 +74,7 @@
       <artifactId>micrometer-core</artifactId>
     </dependency>
     <dependency>
+      <!-- Gives `quorate serve` the same meters as a member in an application. -->
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
       <version>${micrometer.version}</version>
@@ -89,6 +90,7 @@
       <version>${jackson3.version}</version>
     </dependency>
     <dependency>
+      <!-- Compares and flattens documents. The command creates no objects from them. -->
       <groupId>org.yaml</groupId>
       <artifactId>snakeyaml</artifactId>
       <version>${snakeyaml.version}</version>
