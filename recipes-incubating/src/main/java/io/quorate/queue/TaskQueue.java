@@ -258,8 +258,8 @@ public interface TaskQueue {
          * delays, a task that always fails is set aside after 12 minutes.
          *
          * <p>The first failure of a task always counts. Further ones do not while their consumer finishes no task at
-         * all, and others do or have not tried this task yet. So a broken instance can get a good task set
-         * aside only if this value is 1, if the other consumers finish no task for an hour, or if it keeps restarting.
+         * all, and others do or have not tried this task yet. So a broken instance can get a good task set aside only
+         * if this value is 1, if the other consumers finish no task for an hour, or if it keeps restarting.
          */
         public Builder maxDeliveries(int value) {
             this.maxDeliveries = Bounds.requireBetween("the number of deliveries", value, 1, StoredTask.MAX_DELIVERIES);

@@ -34,7 +34,8 @@ final class GuideTest {
             "testing/spring/src/test",
             "testing/system/src/test/java/io/quorate/port");
 
-    private static final Set<String> SHELL_PAGES = Set.of("backup.md", "command-line.md", "kubernetes.md");
+    private static final Set<String> SHELL_PAGES =
+            Set.of("backup.md", "command-line.md", "kubernetes.md", "rollouts.md");
     private static final String LINK_TO_TESTS = "[The tests of these promises]";
     private static final Pattern NO_CODE =
             Pattern.compile("(?s)\"\"\".*?\"\"\"|\"(?:\\\\.|[^\"\\\\])*+\"|'\\\\?.'|//[^\n]*|/\\*.*?\\*/");
@@ -71,7 +72,8 @@ final class GuideTest {
 
     static Stream<Page> pagesWithAFirstExample() throws IOException {
         Stream<Path> others = Stream.of("testing.md", "operations.md").map(Page.DOCS::resolve);
-        return Stream.concat(guide(), others.map(Page::read));
+        // ZooKeeper's page begins with a URI, which any of the other examples takes as its argument.
+        return Stream.concat(guide().filter(page -> !page.path().endsWith("zookeeper.md")), others.map(Page::read));
     }
 
     @ParameterizedTest
@@ -180,7 +182,7 @@ final class GuideTest {
 
     @Test
     void everyTestedStackLinksItsTest() {
-        assertThat(rows(Page.read(Page.DOCS.resolve("existing-application.md"))))
+        assertThat(rows(Page.read(Page.GUIDE.resolve("spring-boot.md"))))
                 .filteredOn(row -> row.get(1).matches(" \\[?tested.*"))
                 .isNotEmpty()
                 .allMatch(row -> row.get(1).matches(".*Test\\.(java|kt)\\)"));

@@ -94,16 +94,15 @@ final class SamplesTest {
                         example("circuit-breaker.md", FirstBreaker::main, uri),
                         example("config.md", FirstConfig::main, uri),
                         example("discovery.md", FirstService::main, uri),
-                        example("groups.md", FirstGroup::main, uri),
+                        example("values.md#Groups", FirstGroup::main, uri),
                         example("jobs.md", ScheduledReport::main, uri),
                         example("latches-and-barriers.md", ImportInParts::main, uri),
                         example("leader-election.md", LeaderOnlyJob::main, uri),
-                        example("leader-latch.md", FirstLatch::main, uri),
                         example("locks.md", FirstLock::main, uri),
-                        example("multi-lock.md", MoneyTransfer::main, uri),
+                        example("more-locks.md#Multi-locks", MoneyTransfer::main, uri),
                         example("own-recipe.md", OwnLock::main, uri),
-                        example("read-write-lock.md", SharedCatalog::main, uri),
-                        example("semaphore.md", LimitedJobs::main, uri),
+                        example("more-locks.md#Read-write locks", SharedCatalog::main, uri),
+                        example("more-locks.md", LimitedJobs::main, uri),
                         example("shards.md", FirstShards::main, uri),
                         example("task-queue.md", FirstTaskQueue::main, uri),
                         example("values.md", TicketSale::main, uri)));
@@ -120,7 +119,10 @@ final class SamplesTest {
     @ParameterizedTest(name = "{0} {1}")
     @MethodSource("firstExamples")
     void firstExamplePrintsTheOutputOnItsPage(String page, String[] args, Sample sample) throws Exception {
-        String shown = Page.read(Page.GUIDE.resolve(page)).blocks("text").get(0);
+        String[] fileAndHeading = (page + "#").split("#", -1);
+        Page whole = Page.read(Page.GUIDE.resolve(fileAndHeading[0]));
+        String section = whole.text().substring(whole.text().indexOf("# " + fileAndHeading[1]));
+        String shown = whole.part(section).blocks("text").get(0);
 
         assertThat(comparable(Output.of(() -> sample.run(args))))
                 .isEqualTo(comparable(shown.lines().toList()));
@@ -142,6 +144,13 @@ final class SamplesTest {
     void guardedWriteSucceedsUnderItsLock(String uri) throws Exception {
         assertThat(comparable(Output.of(() -> GuardedWrite.main(new String[] {uri}))))
                 .containsExactly("Packed order 42 under token N");
+    }
+
+    @ParameterizedTest
+    @MethodSource("backends")
+    void latchLeadsAndWrites(String uri) throws Exception {
+        assertThat(comparable(Output.of(() -> FirstLatch.main(new String[] {uri}))))
+                .containsExactly("Leads billing in term N");
     }
 
     Stream<Arguments> guardedWrites() {
