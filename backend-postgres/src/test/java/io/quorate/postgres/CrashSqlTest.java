@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What follows a crash. Session 1 flushes its locks. Session 2 does not, and has a timeout of 5 seconds. */
+/** Imitates crashes. Session 1 flushes its locks. Session 2 does not, and has a timeout of 5 seconds. */
 final class CrashSqlTest extends SqlTest {
 
     /** Crash recovery empties the unlogged table. */

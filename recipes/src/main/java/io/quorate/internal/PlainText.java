@@ -74,7 +74,7 @@ public final class PlainText {
         return isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
     }
 
-    /** Returns a text that other code has decoded, such as a variable, without the byte order mark at its start. */
+    /** Removes the byte order mark from a string that other code has decoded, such as a variable. */
     public static String withoutMark(String text) {
         if (text.startsWith(MARK)) {
             return text.substring(MARK.length());

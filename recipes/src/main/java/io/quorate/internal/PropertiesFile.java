@@ -45,7 +45,7 @@ public final class PropertiesFile {
     private static final Pattern WINDOWS_PATH = Pattern.compile(
             "(?:(?<![\\w\\p{L}\\p{M}%])[A-Za-z]:|\\A\\.\\.?)\\\\(?:(?:[trf]|(?<! .:\\\\)n)\\w|\\n|\\z)");
 
-    /** A path whose last backslash joins the next setting to it, but no line of a text or of Base64. */
+    /** Matches a path whose last backslash joins the next setting to it, but no line of prose or of Base64. */
     private static final Pattern SWALLOWED_LINE =
             Pattern.compile("\\w(?<![^\\\\]\\\\n)\\\\\\n[\\w.-]++ *+= *+(?!\\\\[nr\\n])[^=\\s]");
 

@@ -23,12 +23,12 @@ public final class SyntaxMistakes {
 
     private SyntaxMistakes() {}
 
-    /** Explains why a JSON parser has refused a text. */
+    /** Explains why a JSON parser has refused a document. */
     public static String ofJson(String text) {
         return clause(encoding(text).or(() -> comment(text, COMMENT_IN_JSON)));
     }
 
-    /** Explains why a YAML parser has refused a text, which may be JSON. */
+    /** Explains why a YAML parser has refused a document, which may be JSON. */
     public static String ofYaml(String text) {
         boolean isJson = BEGINS_AS_JSON.matcher(text).lookingAt();
         return clause(encoding(text)
@@ -37,7 +37,7 @@ public final class SyntaxMistakes {
     }
 
     /**
-     * Refuses a text that contains undecoded UTF-16.
+     * Refuses a string that contains undecoded UTF-16.
      *
      * @throws IllegalArgumentException with a message that completes a sentence that names the file
      */
