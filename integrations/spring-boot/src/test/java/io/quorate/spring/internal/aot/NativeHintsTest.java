@@ -19,10 +19,13 @@ import org.springframework.aot.generate.DefaultGenerationContext;
 import org.springframework.aot.generate.GeneratedFiles;
 import org.springframework.aot.generate.InMemoryGeneratedFiles;
 import org.springframework.aot.hint.ExecutableMode;
+import org.springframework.aot.hint.FieldHint;
 import org.springframework.aot.hint.MemberCategory;
 import org.springframework.aot.hint.RuntimeHints;
+import org.springframework.aot.hint.TypeHint;
 import org.springframework.aot.hint.TypeReference;
 import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.aot.ApplicationContextAotGenerator;
@@ -111,6 +114,14 @@ final class NativeHintsTest {
             assertThat(hints)
                     .matches(reflection().onType(type).withMemberCategory(MemberCategory.INVOKE_PUBLIC_METHODS));
         }
+    }
+
+    @Test
+    void cacheOfTheBinderIsAccessible() {
+        assertThat(Stream.ofNullable(hints.reflection().getTypeHint(Binder.class))
+                        .flatMap(TypeHint::fields))
+                .extracting(FieldHint::getName)
+                .contains("cache");
     }
 
     @Test
