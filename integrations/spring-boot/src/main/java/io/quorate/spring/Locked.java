@@ -115,7 +115,8 @@ public @interface Locked {
      * refer to arguments ({@code #id}, {@code #p0}) and beans. A call throws {@link IllegalArgumentException} if an
      * expression yields null, an object without a {@code toString()} of its own, or several values such as a collection
      * or an array. If the expression is a parameter that is declared as a collection or an array, the application
-     * already fails at startup.
+     * already fails at startup. So it does if the method has parameters, and plain text in the name looks like an
+     * argument, as {@code #id} and <code>{id}</code> do. Write such text as {@code #{'#id'}}.
      */
     String value();
 

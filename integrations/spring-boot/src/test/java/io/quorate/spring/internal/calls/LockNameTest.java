@@ -94,6 +94,27 @@ final class LockNameTest {
     }
 
     @Test
+    void plainTextThatLooksLikeAnArgumentIsRefused() {
+        for (String before : List.of("", "hotels/", "hotel_", "#{#p1}/")) {
+            for (String argument :
+                    List.of("#ordr", "#ordr.id", "#_id", "#root.args[0]", "#p7", "{ordr}", "{ordr.id}")) {
+                assertThatThrownBy(() -> parse(before + argument), before + argument)
+                        .hasMessageContaining("plain text");
+            }
+        }
+        assertThatThrownBy(() -> parse("hotel#root.args[0]")).hasMessageContaining("plain text");
+    }
+
+    @Test
+    void otherNumberSignsAndBracesStayInTheName() {
+        for (String template : List.of("room #1", "Billing#close", "C#", "set {1}", "{}")) {
+            assertThat(name(template, "")).isEqualTo(template);
+        }
+        assertThat(name("chat/#{'#general'}", "")).isEqualTo("chat/#general");
+        assertThat(parse("chat/#general", Runnable.class).of(new Object[0])).isEqualTo("chat/#general");
+    }
+
+    @Test
     void identityIsRefusedOnlyIfTheNameShowsIt() {
         assertThat(name("#{#p1}", new Labelled(new Object()))).isEqualTo("label");
         assertThat(name("#{#p1}", "java.lang.String@1")).isEqualTo("java.lang.String@1");
