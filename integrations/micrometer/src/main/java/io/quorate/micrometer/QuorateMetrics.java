@@ -144,6 +144,7 @@ public final class QuorateMetrics implements QuorateListener, MeterBinder {
     }
 
     private void count(Event event) {
+        registries.refresh();
         if (event instanceof OperationEnded ended) {
             record(operations.computeIfAbsent(ended.operation(), this::operationMeters), ended.result(), ended.took());
         } else if (event instanceof SessionEvent.Changed changed) {

@@ -4,9 +4,11 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.ConcurrentModificationException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 
@@ -19,30 +21,73 @@ import java.util.function.Function;
 final class Registries {
 
     private final ReentrantLock lock = new ReentrantLock();
-    private final List<MeterRegistry> registries = new ArrayList<>();
+    private final List<MeterRegistry> bound = new CopyOnWriteArrayList<>();
     private final List<Registration<?>> registrations = new ArrayList<>();
 
-    /**
-     * Adds a registry, so that none counts twice. A composite replaces the registries that it contains. If it shares
-     * children with another composite, only its other children are added.
-     */
+    /** The registries that receive the meters. No two of them pass a measurement to the same registry. */
+    private volatile List<MeterRegistry> registries = List.of();
+
+    /** Adds a registry. It counts nothing twice, even if it is part of a composite that has also been added. */
     void add(MeterRegistry added) {
         lock.lock();
         try {
-            if (registries.stream().anyMatch(known -> contains(known, added))) {
-                return;
+            if (!bound.contains(added)) {
+                bound.add(added);
             }
-            if (added instanceof CompositeMeterRegistry composite
-                    && registries.stream().anyMatch(known -> !contains(added, known) && overlaps(known, added))) {
-                composite.getRegistries().forEach(this::add);
-                return;
-            }
-            registries.removeIf(known -> contains(added, known));
-            registries.add(added);
-            registrations.forEach(registration -> registration.update(registries));
+            update();
         } finally {
             lock.unlock();
         }
+    }
+
+    /**
+     * Follows the registries that have joined or left a composite. Call it before each measurement, because a composite
+     * does not report these changes.
+     */
+    void refresh() {
+        if (bound.size() > 1 && !select().equals(registries)) {
+            update();
+        }
+    }
+
+    private void update() {
+        lock.lock();
+        try {
+            List<MeterRegistry> selected = select();
+            registrations.forEach(registration -> registration.update(selected));
+            registries = selected;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private List<MeterRegistry> select() {
+        while (true) {
+            try {
+                List<MeterRegistry> selected = new ArrayList<>();
+                bound.forEach(registry -> select(registry, selected));
+                return selected;
+            } catch (ConcurrentModificationException e) {
+                // A registry has just joined or left. A composite offers no safe way to read its children.
+            }
+        }
+    }
+
+    /**
+     * Adds a registry to a selection. A composite replaces the registries that it contains. If it shares children with
+     * another composite, only its other children are added.
+     */
+    private static void select(MeterRegistry added, List<MeterRegistry> selected) {
+        if (selected.stream().anyMatch(known -> contains(known, added))) {
+            return;
+        }
+        if (added instanceof CompositeMeterRegistry composite
+                && selected.stream().anyMatch(known -> !contains(added, known) && overlaps(known, added))) {
+            composite.getRegistries().forEach(child -> select(child, selected));
+            return;
+        }
+        selected.removeIf(known -> contains(added, known));
+        selected.add(added);
     }
 
     private static boolean contains(MeterRegistry outer, MeterRegistry inner) {
