@@ -17,12 +17,19 @@ public sealed interface JobEvent extends QuorateListener.Event {
     /**
      * This instance starts a run of a scheduled job.
      *
+     * @param name the full name of the job
      * @param dueAt the due time
      * @param token the fencing token of the run
      * @param late the time since the due time, by the clock of this instance; negative if its clock is behind that of
      *     the instance that found the job due
      */
-    record Started(String family, Instant dueAt, long token, Duration late) implements JobEvent {
+    record Started(String family, String name, Instant dueAt, long token, Duration late) implements JobEvent {
+
+        /** Creates the event of a job whose name is its family. */
+        public Started(String family, Instant dueAt, long token, Duration late) {
+            this(family, family, dueAt, token, late);
+        }
+
         @Override
         public String toString() {
             return Printable.describe(this);
@@ -32,8 +39,16 @@ public sealed interface JobEvent extends QuorateListener.Event {
     /**
      * A run of a scheduled job is over, or due times were skipped. The instance that takes over reports the end of a
      * lost run.
+     *
+     * @param name the full name of the job
      */
-    record Ended(String family, JobSnapshot.Run run) implements JobEvent {
+    record Ended(String family, String name, JobSnapshot.Run run) implements JobEvent {
+
+        /** Creates the event of a job whose name is its family. */
+        public Ended(String family, JobSnapshot.Run run) {
+            this(family, family, run);
+        }
+
         @Override
         public String toString() {
             return Printable.describe(this);

@@ -135,9 +135,9 @@ final class JobTermTest extends JobContract {
                 .filteredOn(event -> !(event instanceof JobEvent.Scheduled))
                 .containsExactly(
                         new JobEvent.Started(
-                                "billing", minute(1), log.last().run.token(), Duration.ofSeconds(2)),
-                        new JobEvent.Ended("billing", runs.get(0)),
-                        new JobEvent.Ended("billing", runs.get(1)));
+                                "billing", NAME, minute(1), log.last().run.token(), Duration.ofSeconds(2)),
+                        new JobEvent.Ended("billing", NAME, runs.get(0)),
+                        new JobEvent.Ended("billing", NAME, runs.get(1)));
         assertThat(events).allSatisfy(event -> assertThat(event.toString()).contains("billing"));
     }
 
