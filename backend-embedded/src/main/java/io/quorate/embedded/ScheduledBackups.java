@@ -5,6 +5,7 @@ import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackupProvider;
 import io.quorate.spi.BackupProvider.Content;
+import io.quorate.spi.kit.IsolatedThread;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -105,8 +106,7 @@ final class ScheduledBackups {
                             + "; give its user the permission, or configure another directory",
                     e);
         }
-        Thread started = new Thread(this::run, "quorate-member-" + member + "-backups");
-        started.setDaemon(true);
+        Thread started = new IsolatedThread(this::run, "quorate-member-" + member + "-backups");
         started.start();
         thread = started;
     }

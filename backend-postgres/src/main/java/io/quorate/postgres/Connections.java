@@ -1,6 +1,7 @@
 package io.quorate.postgres;
 
 import io.quorate.spi.kit.BackendText;
+import io.quorate.spi.kit.IsolatedThread;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -101,10 +102,7 @@ final class Connections {
 
     /** Returns a daemon that inherits no thread-local values: a data source may route by the creator's tenant. */
     static Thread newThread(String name, Runnable task) {
-        Thread thread = new Thread(null, task, "quorate-postgres-" + name, 0, false);
-        thread.setContextClassLoader(Thread.currentThread().getContextClassLoader());
-        thread.setDaemon(true);
-        return thread;
+        return new IsolatedThread(task, "quorate-postgres-" + name);
     }
 
     /** Returns a limit within which the driver can try several hosts, and a usual pool reports why it has failed. */

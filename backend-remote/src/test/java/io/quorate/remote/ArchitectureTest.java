@@ -38,6 +38,13 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
         return THREAD_OWNERS;
     }
 
+    /** Both run on the session's event loop, or on a thread that {@code Connection} has started. */
+    @Override
+    protected Set<String> libraryThreadStarters() {
+        return Set.of(
+                "io.quorate.remote.internal.session.Connection", "io.quorate.remote.internal.session.PinnedHandle");
+    }
+
     @Override
     protected Set<String> randomSources() {
         return RANDOM_SOURCES;

@@ -27,8 +27,10 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
     private static final Set<String> ALLOWED_PACKAGES = Set.of(
             "io.quorate..", "org.slf4j..", "org.jspecify.annotations", "com.fasterxml.jackson..", "tools.jackson..");
     private static final Set<String> CLOCK_READERS = Set.of("io.quorate.spi.Ticker");
-    private static final Set<String> THREAD_OWNERS =
-            Set.of("io.quorate.internal.client.CallbackThreads", "io.quorate.spi.kit.SessionEventLoop");
+    private static final Set<String> THREAD_OWNERS = Set.of(
+            "io.quorate.internal.client.CallbackThreads",
+            "io.quorate.spi.kit.IsolatedThread",
+            "io.quorate.spi.kit.SessionEventLoop");
 
     /** The code that all recipes share. Every other package is a recipe, so a new one needs no change here. */
     private static final DescribedPredicate<JavaClass> SHARED = resideInAnyPackage(

@@ -21,6 +21,7 @@ import io.quorate.shard.ShardOwner;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.OpenSession;
 import io.quorate.spi.Place;
+import io.quorate.spi.kit.IsolatedThread;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -71,11 +72,8 @@ final class StateCache implements AutoCloseable {
 
     private final Map<Kind, OnDemandWatch<QueueView>> queues = new EnumMap<>(Kind.class);
     private final List<OnDemandWatch<?>> watchers;
-    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread thread = new Thread(task, "quorate-inspector-timer");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledExecutorService timer =
+            Executors.newSingleThreadScheduledExecutor(task -> new IsolatedThread(task, "quorate-inspector-timer"));
 
     final ConfigDetails configDetails;
     final Rollouts rollouts;

@@ -2,6 +2,7 @@ package io.quorate.embedded.internal.member;
 
 import io.quorate.embedded.internal.transport.LoopDriver;
 import io.quorate.internal.EscapingLogger;
+import io.quorate.spi.kit.IsolatedThread;
 import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
@@ -35,8 +36,7 @@ final class StorageThreads implements DurableStore.Runner {
     }
 
     private Thread start(String name, Runnable work) {
-        Thread thread = new Thread(work, name + member);
-        thread.setDaemon(true);
+        Thread thread = new IsolatedThread(work, name + member);
         thread.start();
         return thread;
     }

@@ -2,6 +2,7 @@ package io.quorate.embedded.internal.session;
 
 import io.quorate.embedded.internal.member.EnsembleLoop;
 import io.quorate.internal.EscapingLogger;
+import io.quorate.spi.kit.IsolatedThread;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -140,13 +141,12 @@ public final class EventLoopThreads implements ClosableEventLoop.Factory {
     }
 
     /** Runs tasks, and then drives the ensemble's loop, which answers their requests. */
-    private final class Server extends Thread {
+    private final class Server extends IsolatedThread {
         /** Touched by this thread only. */
         private boolean helping;
 
         Server(String name) {
             super(name);
-            setDaemon(true);
         }
 
         @Override

@@ -4,6 +4,7 @@ import io.quorate.embedded.internal.session.Interference;
 import io.quorate.embedded.internal.tree.txn.MalformedDataException;
 import io.quorate.internal.Durations;
 import io.quorate.internal.EscapingLogger;
+import io.quorate.spi.kit.IsolatedThread;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -85,8 +86,7 @@ public final class PortServer implements AutoCloseable {
         this.random = random;
         this.tls = tls;
         this.selector = Selector.open();
-        this.thread = new Thread(this::run);
-        thread.setDaemon(true);
+        this.thread = new IsolatedThread(this::run, "quorate-port");
     }
 
     /**
@@ -147,8 +147,7 @@ public final class PortServer implements AutoCloseable {
             return;
         }
         gate = new OwnUserGate(table, table.ownUser(), resources.limits());
-        gateThread = new Thread(gate, thread.getName() + "-users");
-        gateThread.setDaemon(true);
+        gateThread = new IsolatedThread(gate, thread.getName() + "-users");
         gateThread.start();
     }
 

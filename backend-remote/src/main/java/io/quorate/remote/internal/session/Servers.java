@@ -20,7 +20,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import org.apache.curator.utils.ThreadUtils;
 import org.apache.zookeeper.client.ZKClientConfig;
 
 /** Asks a backend's servers for their status, and resolves their names, on a pool of its own. Thread-safe. */
@@ -41,7 +40,7 @@ public final class Servers implements AutoCloseable {
             5,
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(),
-            ThreadUtils.newThreadFactory("quorate-zookeeper-status"));
+            Connection.threadsNamed("quorate-zookeeper-status"));
 
     public Servers(ClientOptions options) {
         settings = Suppliers.memoize(() -> new CuratorSettings(options));

@@ -7,6 +7,7 @@ import io.quorate.spi.Backend;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import io.quorate.spi.kit.Blocking;
+import io.quorate.spi.kit.IsolatedThread;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -132,7 +133,7 @@ public interface BackendFixture extends AutoCloseable {
         for (Runnable task : tasks) {
             CompletableFuture<@Nullable Void> end = new CompletableFuture<>();
             ends.add(end);
-            Thread thread = new Thread(
+            Thread thread = new IsolatedThread(
                     () -> {
                         try {
                             task.run();
@@ -142,7 +143,6 @@ public interface BackendFixture extends AutoCloseable {
                         }
                     },
                     "contract-task-" + ends.size());
-            thread.setDaemon(true);
             thread.start();
         }
         try {

@@ -1,6 +1,7 @@
 package io.quorate.spi.testing;
 
 import io.quorate.ForAuthors;
+import io.quorate.spi.kit.IsolatedThread;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -22,11 +23,13 @@ public final class OneThread implements Executor {
 
     /** Creates an executor. Its thread begins with the first task. */
     public OneThread() {
-        this.pool = new ThreadPoolExecutor(1, 1, 100, TimeUnit.MILLISECONDS, new LinkedBlockingQueue<>(), task -> {
-            Thread thread = new Thread(task, "the only callback thread");
-            thread.setDaemon(true);
-            return thread;
-        });
+        this.pool = new ThreadPoolExecutor(
+                1,
+                1,
+                100,
+                TimeUnit.MILLISECONDS,
+                new LinkedBlockingQueue<>(),
+                task -> new IsolatedThread(task, "the only callback thread"));
         pool.allowCoreThreadTimeOut(true);
     }
 

@@ -1,6 +1,7 @@
 package io.quorate.spi.testing;
 
 import io.quorate.ForAuthors;
+import io.quorate.spi.kit.IsolatedThread;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -124,8 +125,7 @@ public final class TcpProxy implements AutoCloseable {
     }
 
     private static void daemon(String name, Runnable task) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
+        Thread thread = new IsolatedThread(task, name);
         thread.start();
     }
 

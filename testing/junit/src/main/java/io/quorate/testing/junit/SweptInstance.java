@@ -8,6 +8,7 @@ import io.quorate.recipe.CallInterceptor.BlockingCall;
 import io.quorate.recipe.ClientResources;
 import io.quorate.spi.Session;
 import io.quorate.spi.Ticket;
+import io.quorate.spi.kit.IsolatedThread;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -49,8 +50,7 @@ final class SweptInstance {
         this.client = client;
         this.calls = SweptClient.of(client);
         this.resources = client.context().shared(ClientResources.class, ClientResources::withoutThreads);
-        this.thread = new Thread(() -> perform(work), "sweep-" + name);
-        thread.setDaemon(true);
+        this.thread = new IsolatedThread(() -> perform(work), "sweep-" + name);
     }
 
     String name() {

@@ -1,6 +1,7 @@
 package io.quorate.testing.junit;
 
 import io.quorate.spi.kit.BackendText;
+import io.quorate.spi.kit.IsolatedThread;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -168,7 +169,7 @@ final class Turns {
     }
 
     /** The semaphores order all accesses to its fields. */
-    private static final class Task extends Thread {
+    private static final class Task extends IsolatedThread {
         /** Released to give this task the turn. */
         final Semaphore granted = new Semaphore(0);
 
@@ -191,7 +192,6 @@ final class Turns {
             super(name);
             this.process = process;
             this.work = work;
-            setDaemon(true);
         }
 
         /**

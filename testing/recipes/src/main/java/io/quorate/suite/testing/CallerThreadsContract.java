@@ -11,6 +11,7 @@ import io.quorate.config.ConfigWatcher;
 import io.quorate.leader.LeaderLatch;
 import io.quorate.lease.LockLease;
 import io.quorate.lock.DistributedLock;
+import io.quorate.support.InheritedTenant;
 import io.quorate.testing.RecipeContract;
 import java.time.Duration;
 import java.util.Queue;
@@ -89,6 +90,27 @@ public abstract class CallerThreadsContract extends RecipeContract {
         awaitTasks(pool);
 
         assertThat(sum).hasValue(60);
+    }
+
+    /** The threads of the backend and of its libraries count too. */
+    @Test
+    void noThreadInheritsTheValuesOfACaller() throws InterruptedException {
+        // The fixture may start its servers for the first client.
+        open("first").close();
+        try (InheritedTenant tenant = InheritedTenant.set()) {
+            Quorate client = patient("a");
+            CompletableFuture<Boolean> leader = new CompletableFuture<>();
+            CompletableFuture<Boolean> listener = new CompletableFuture<>();
+            client.startElection("reports", leadership -> leader.complete(tenant.isSet()));
+            client.watchConfig("pool").onChange(change -> listener.complete(tenant.isSet()));
+            CircuitBreaker breaker = client.circuitBreaker("payments");
+            breaker.call(() -> 1);
+
+            assertThat(await(leader)).as("the leader's task has the tenant").isFalse();
+            assertThat(await(listener)).as("the listener has the tenant").isFalse();
+            client.close();
+            assertThat(tenant.heirs()).isEmpty();
+        }
     }
 
     @Test

@@ -61,6 +61,11 @@ public abstract class ArchitectureContract {
         return Set.of();
     }
 
+    /** Returns the names of the classes that make a library start threads, and do so on an {@code IsolatedThread}. */
+    protected Set<String> libraryThreadStarters() {
+        return Set.of();
+    }
+
     /**
      * Returns the names of the classes that a framework needs to be serializable. They must have no serialized field.
      */
@@ -94,6 +99,7 @@ public abstract class ArchitectureContract {
         unknown.addAll(sleepers());
         unknown.addAll(propertyReaders());
         unknown.addAll(threadOwners());
+        unknown.addAll(libraryThreadStarters());
         unknown.addAll(randomSources());
         unknown.addAll(serializableClasses());
         unknown.removeIf(mainClasses::contain);
@@ -125,6 +131,11 @@ public abstract class ArchitectureContract {
     @Test
     void threadsAreInjected() {
         check(ArchitectureRules.threadsAreInjected(threadOwners()));
+    }
+
+    @Test
+    void threadsInheritNothing() {
+        check(ThreadRules.threadsInheritNothing(libraryThreadStarters()));
     }
 
     @Test

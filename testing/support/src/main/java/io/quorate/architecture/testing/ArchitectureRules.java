@@ -420,7 +420,7 @@ public final class ArchitectureRules {
         return describe("module descriptor", type -> type.getSimpleName().equals("module-info"));
     }
 
-    private static DescribedPredicate<JavaClass> isOneOf(Collection<String> names) {
+    static DescribedPredicate<JavaClass> isOneOf(Collection<String> names) {
         return describe("one of " + names, type -> {
             String name = type.getName();
             int nested = name.indexOf('$');
@@ -472,17 +472,17 @@ public final class ArchitectureRules {
                 && parametersOf(access).isEmpty();
     }
 
-    private static boolean isConstructor(JavaAccess<?> access) {
+    static boolean isConstructor(JavaAccess<?> access) {
         return access.getName().equals(JavaConstructor.CONSTRUCTOR_NAME);
     }
 
-    private static List<JavaClass> parametersOf(JavaAccess<?> access) {
+    static List<JavaClass> parametersOf(JavaAccess<?> access) {
         return access.getTarget() instanceof AccessTarget.CodeUnitAccessTarget target
                 ? target.getRawParameterTypes()
                 : List.of();
     }
 
-    private static String fullName(JavaAccess<?> access) {
+    static String fullName(JavaAccess<?> access) {
         return access.getTargetOwner().getName() + "." + access.getName();
     }
 }

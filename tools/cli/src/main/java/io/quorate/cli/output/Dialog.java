@@ -2,6 +2,7 @@ package io.quorate.cli.output;
 
 import io.quorate.backup.Progress;
 import io.quorate.internal.PlainText;
+import io.quorate.spi.kit.IsolatedThread;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -60,8 +61,7 @@ public final class Dialog {
     /** Reads a line on another thread, so that an interrupt ends the wait. The interrupt is kept. */
     private Optional<String> readAnswer() {
         FutureTask<Optional<String>> line = new FutureTask<>(() -> Optional.ofNullable(answers.readLine()));
-        Thread reader = new Thread(line, "quorate-answer");
-        reader.setDaemon(true);
+        Thread reader = new IsolatedThread(line, "quorate-answer");
         reader.start();
         try {
             return line.get().map(PlainText::withoutMark).map(String::strip);

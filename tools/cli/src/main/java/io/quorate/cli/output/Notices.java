@@ -3,11 +3,14 @@ package io.quorate.cli.output;
 import io.quorate.Quorate;
 import io.quorate.internal.Printable;
 import io.quorate.spi.kit.Blocking;
+import io.quorate.spi.kit.IsolatedThread;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -29,7 +32,7 @@ public final class Notices implements AutoCloseable {
 
     private final PrintWriter err;
     private final List<String> locatingOptions = new ArrayList<>();
-    private final Thread onSignal = new Thread(this::interrupted, "quorate-interrupted");
+    private final Thread onSignal = new IsolatedThread(this::interrupted, "quorate-interrupted");
 
     /** The backend and namespace, until {@link #sayPlace} has printed them. */
     private @Nullable String unsaidPlace;
@@ -136,8 +139,11 @@ public final class Notices implements AutoCloseable {
             say("interrupted; " + state);
         }
         if (client != null) {
-            Blocking.join(
-                    client.closeAsync().copy().orTimeout(1, TimeUnit.SECONDS).handle((closed, failure) -> true));
+            try {
+                Blocking.get(client.closeAsync(), 1, TimeUnit.SECONDS);
+            } catch (InterruptedException | ExecutionException | TimeoutException e) {
+                // The process exits anyway, and the session then expires.
+            }
         }
     }
 

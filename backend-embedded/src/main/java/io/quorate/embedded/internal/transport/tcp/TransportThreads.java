@@ -1,5 +1,6 @@
 package io.quorate.embedded.internal.transport.tcp;
 
+import io.quorate.spi.kit.IsolatedThread;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
@@ -17,7 +18,7 @@ final class TransportThreads {
     }
 
     static Thread plain(Runnable task) {
-        return new Thread(task);
+        return new IsolatedThread(task, "quorate-transport");
     }
 
     /**

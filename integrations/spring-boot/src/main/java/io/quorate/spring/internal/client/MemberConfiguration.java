@@ -7,6 +7,7 @@ import io.quorate.embedded.EnsembleMember;
 import io.quorate.embedded.MemberOptions;
 import io.quorate.internal.Durations;
 import io.quorate.spi.Backend;
+import io.quorate.spi.kit.IsolatedThread;
 import io.quorate.spring.internal.client.QuorateProperties.Start;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -31,7 +32,7 @@ class MemberConfiguration {
     @ConditionalOnMissingBean
     EnsembleMember quorateMember(QuorateProperties properties, Environment environment) throws InterruptedException {
         // Spring's own hook waits for the start to end. Without a quorum, SIGTERM would have no effect for minutes.
-        Thread hook = new Thread(Thread.currentThread()::interrupt, "quorate-end-start");
+        Thread hook = new IsolatedThread(Thread.currentThread()::interrupt, "quorate-end-start");
         Runtime.getRuntime().addShutdownHook(hook);
         try {
             return start(properties, environment);

@@ -1,0 +1,14 @@
+package io.quorate.cli;
+
+import io.quorate.architecture.testing.ThreadRules;
+import io.quorate.support.Gate;
+import org.junit.jupiter.api.Test;
+
+@Gate
+class ThreadArchitectureTest {
+
+    @Test
+    void threadsInheritNothing() {
+        ThreadRules.checkModule();
+    }
+}
