@@ -17,13 +17,20 @@ class ScheduleMutantsTest {
      */
     private static final int SCHEDULES = 100;
 
+    /**
+     * The length of that search for a mutant of the recipes. Most changes of a recipe change its schedules, and some
+     * mutants show in only one of a hundred. The search ends at the first detection, or after about half a minute.
+     */
+    private static final int RECIPE_SCHEDULES = 1_000;
+
     @ParameterizedTest
     @MethodSource("io.quorate.embedded.sim.ScheduleMutant#all")
     void scheduleFailsOnlyWithTheMutant(ScheduleMutant mutant) throws Exception {
         long pinned = MutantSeeds.read().getOrDefault(mutant.name(), 1L);
         String stale = "The seed of " + mutant + " is stale. Run " + MutantSeeds.COMMAND;
 
-        ScheduleMutant.Detection found = mutant.search(pinned, SCHEDULES);
+        ScheduleMutant.Detection found =
+                mutant.search(pinned, mutant.kind() == ScheduleMutant.Kind.RECIPES ? RECIPE_SCHEDULES : SCHEDULES);
 
         assertThat(found).withFailMessage(stale).isNotNull();
         if (Objects.requireNonNull(found).seed() != pinned) {

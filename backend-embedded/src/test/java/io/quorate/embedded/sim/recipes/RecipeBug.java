@@ -259,6 +259,9 @@ public enum RecipeBug {
 
     /** Returns the only workload that a search needs to run, or an empty string for all. */
     public String workload() {
+        if (this == GAP_IS_TOLD_TOO_EARLY || this == PERMITS_ARE_READ_ONCE) {
+            return "Lock";
+        }
         if (mutation.file().contains("/config/")) {
             return "Config";
         }
