@@ -136,6 +136,20 @@ final class OwnUserGateTest {
         assertThat(waiting.isOpen()).isFalse();
     }
 
+    /** The {@code nc} of BusyBox and Nmap does so at the end of its input. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void clientThatHasOnlyStoppedSendingIsAdmitted() throws Exception {
+        SocketTable kernel = SocketTable.ofThisProcess();
+        gate = new OwnUserGate(kernel, kernel.ownUser(), new LimitLog(lines::add, () -> 0));
+        SocketChannel probe = connect();
+        clients.get(0).shutdownOutput();
+
+        decideAll();
+
+        assertThat(admitted).containsExactly(probe);
+    }
+
     /** The kernel shows root as the owner of the closed socket. */
     @Test
     @EnabledOnOs(OS.LINUX)

@@ -4,15 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.embedded.internal.zookeeper.SocketTable.Connection;
 import java.io.IOException;
+import java.io.Writer;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Reads sample tables, in which a server of root listens at port 2181. */
@@ -30,8 +35,10 @@ final class SocketTableTest {
                5: 0100007F:9C42 0100007F:0885 05 00000000:00000000 03:0000097E 00000000     0        0 0 3 0
                6: 0100007F:9C43 0100007F:0885 06 00000000:00000000 03:0000097E 00000000     0        0 0 3 0
                7: 0100007F:9C44 0100007F:0885 01 00000000:00000000 00:00000000 00000000     0        0 0 1 0 20 4
-               8: 0100007F:9C45 0100007F:0885 04 00000000:00000000 00:00000000 00000000     0        0 287 1 0 20 4
-               9: cut off
+               8: 0100007F:9C45 0100007F:0885 04 00000000:00000000 00:00000000 00000000     0        0 0 1 0 20 4
+               9: 0100007F:9C48 0100007F:0885 04 00000000:00000000 00:00000000 00000000  1000        0 291 1 0 20 4
+              10: 0100007F:9C49 0100007F:0885 05 00000000:00000000 00:00000000 00000000  1001        0 292 1 0 20 4
+              11: cut off
             10000: 0100007F:9C46 0100007F:0885 01 00000000:00000000 00:00000000 00000000 4294967294 0 288 1 0 20 4
             """;
 
@@ -68,12 +75,43 @@ final class SocketTableTest {
     }
 
     @Test
-    void onlyAnEstablishedConnectionHasAnOwner() throws IOException {
+    void clientThatHasOnlyStoppedSendingKeepsItsOwner() throws IOException {
+        Map<Connection, OptionalLong> owners = Map.of(
+                from("127.0.0.1", 40008), OptionalLong.of(1000),
+                from("127.0.0.1", 40009), OptionalLong.of(1001));
+
+        assertThat(table.owners(owners.keySet())).isEqualTo(owners);
+    }
+
+    @Test
+    void socketThatNoProcessHasOpenHasNoOwner() throws IOException {
         for (int port = 40002; port <= 40005; port++) {
             Connection closed = from("127.0.0.1", port);
 
             assertThat(table.owners(List.of(closed))).isEqualTo(Map.of(closed, OptionalLong.empty()));
         }
+    }
+
+    /**
+     * The first reading comes from a named pipe, which is replaced by the later table once the reader has opened it.
+     */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void socketThatIsClosedDuringAReadingDoesNotPassForRoot() throws Exception {
+        Path tcp = process.resolve("net/tcp");
+        Path later = Files.move(tcp, process.resolve("later"));
+        assertThat(new ProcessBuilder("mkfifo", tcp.toString()).start().waitFor())
+                .isZero();
+        Connection closing = from("127.0.0.1", 40002);
+        FutureTask<Map<Connection, OptionalLong>> owners = new FutureTask<>(() -> table.owners(List.of(closing)));
+        new Thread(owners).start();
+
+        try (Writer first = Files.newBufferedWriter(tcp)) {
+            Files.move(later, tcp, StandardCopyOption.ATOMIC_MOVE);
+            first.write(HEADER + "0: 0100007F:9C42 0100007F:0885 05 0:0 0:0 0 0 0 293 1\n");
+        }
+
+        assertThat(owners.get()).isEqualTo(Map.of(closing, OptionalLong.empty()));
     }
 
     @Test
