@@ -130,7 +130,7 @@ final class GuardedProcess {
                 // The signal may end a shell, whose children then have no parent to be found by.
                 update(watchdog, tree.scan());
                 gotTerm |= signal.get().isTerm();
-                signal.get().forwardTo(process);
+                signal.get().forwardTo(process.toHandle());
             }
         }
     }
@@ -155,9 +155,19 @@ final class GuardedProcess {
         while (!tree.running().isEmpty() || !tree.scan().isEmpty()) {
             Thread.sleep(POLL_MILLIS);
             poll(watchdog);
-            if (signals.poll().isPresent()) {
-                tree.scan().forEach(ProcessHandle::destroy);
-            }
+            signals.poll().ifPresent(this::signalBackground);
+        }
+    }
+
+    /** Passes USR1 and USR2 on to each daemon, but not to its children. Any other signal stops all processes. */
+    private void signalBackground(Signals.Signal signal) {
+        List<ProcessHandle> left = tree.scan();
+        if (signal.isUserDefined()) {
+            left.stream()
+                    .filter(each -> each.parent().filter(left::contains).isEmpty())
+                    .forEach(signal::forwardTo);
+        } else {
+            left.forEach(ProcessHandle::destroy);
         }
     }
 

@@ -102,7 +102,7 @@ abstract class HoldingCommand extends Subcommand implements Callable<Integer> {
                     "with a session timeout of " + parent.sessionTimeout().toSeconds() + " s, the grace can be at most "
                             + longest.toMillis() + " ms; raise --session-timeout");
         }
-        try (Signals signals = new Signals()) {
+        try (Signals signals = Signals.forCommand()) {
             try (Quorate quorate = parent.open()) {
                 Optional<? extends Lease> lease = holdDespiteCrash(quorate);
                 if (lease.isEmpty()) {

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 final class Watchdog implements AutoCloseable {
 
     private static final String SCRIPT = """
-            trap '' HUP INT QUIT TERM
+            trap '' HUP INT QUIT TERM USR1 USR2
             next() {
               if [ -n "$seconds" ] && command -v timeout >/dev/null; then
                 timeout -s KILL "$seconds" sh -c 'read -r line && echo "$line"'
