@@ -5,6 +5,7 @@ import static io.quorate.internal.Printable.printable;
 import io.quorate.embedded.internal.log.disk.DirectoryContent;
 import io.quorate.internal.Booleans;
 import io.quorate.internal.Durations;
+import io.quorate.internal.MistakeList;
 import io.quorate.internal.PropertiesFile;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -88,6 +89,9 @@ final class SettingsReader {
     /** The typing mistake in each value that has one. */
     private final Map<String, String> mistakes = new TreeMap<>();
 
+    private final MistakeList reported = new MistakeList();
+    private boolean namesFile;
+
     private @Nullable Path file;
     private @Nullable String hostName;
 
@@ -139,14 +143,15 @@ final class SettingsReader {
             if (Files.size(from) > MAX_BYTES) {
                 throw new IllegalArgumentException("has more than " + MAX_BYTES + " bytes; a member needs a few lines");
             }
-            List<PropertiesFile.Line> lines =
-                    PropertiesFile.read(Files.readAllBytes(from)).lines();
+            PropertiesFile properties = PropertiesFile.read(Files.readAllBytes(from));
+            List<PropertiesFile.Line> lines = properties.lines();
             if (!lines.isEmpty() && lines.stream().noneMatch(line -> isKnown(line.key()))) {
                 // The file may hold a secret, such as the cluster key. A list of its unknown keys would show that.
                 throw new IllegalArgumentException(
                         "has none of a member's keys; name the properties file. The known keys are " + KEYS);
             }
             lines.forEach(line -> add(line.key(), line.value(), SettingMistakes.of(line)));
+            properties.repeatedKeys().forEach((line, mistake) -> report(line.key(), mistake, true));
         } catch (NoSuchFileException e) {
             throw new IOException(
                     printable(from + " does not exist; write it as the operations page says, or name another file"), e);
@@ -169,20 +174,33 @@ final class SettingsReader {
         return KEYS.contains(key) || key.startsWith(MEMBER) || key.startsWith(PRINCIPAL);
     }
 
-    /** Refuses unknown keys first, because a misspelled one would otherwise be reported as missing. */
+    /**
+     * Refuses all typing mistakes and unknown keys in one message. This comes before any value is taken, because a
+     * misspelled key would otherwise be reported as missing.
+     */
     private SettingsReader checked() {
-        List<String> unknown = names(key -> !isKnown(key));
-        if (!unknown.isEmpty()) {
-            throw refusedAsAWhole(
-                    "has unknown keys: " + unknown + "; correct or remove them. The known keys are " + KEYS, null);
-        }
         mistakes.forEach((key, mistake) -> {
             // A corrected path would name an empty directory, and the member would leave its data behind.
-            if (!key.equals("directory") || !hasMemberData(values.getOrDefault(key, ""))) {
-                throw refused(key, mistake);
+            if (isKnown(key) && (!key.equals("directory") || !hasMemberData(values.getOrDefault(key, "")))) {
+                report(key, mistake, !spellings.containsKey(key));
             }
         });
+        List<String> unknown = names(key -> !isKnown(key));
+        String aboutUnknown = "has unknown keys: " + unknown + "; correct or remove them. The known keys are " + KEYS;
+        if (!reported.isEmpty()) {
+            throw new IllegalArgumentException(
+                    printable(reported + (unknown.isEmpty() ? "" : ". The configuration also " + aboutUnknown)));
+        }
+        if (!unknown.isEmpty()) {
+            throw refusedAsAWhole(aboutUnknown, null);
+        }
         return this;
+    }
+
+    /** Adds a mistake to the message, which names the file only once. */
+    private void report(String key, String mistake, boolean isInFile) {
+        reported.add(isInFile && !namesFile ? file + ": " : "", isInFile ? key : name(key), mistake);
+        namesFile |= isInFile;
     }
 
     private boolean hasMemberData(String directory) {

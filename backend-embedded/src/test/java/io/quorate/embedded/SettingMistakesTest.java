@@ -53,6 +53,19 @@ final class SettingMistakesTest {
     }
 
     @Test
+    void oneRunNamesAllMistakesOfAFile() throws IOException {
+        Path file = file("cluster = a\ncluster = b\nbind = \"x\"\nkey.file = k # old\nvoters = '3'\nvotres = 3");
+
+        assertThatThrownBy(() -> SettingsReader.ofFile(file))
+                .hasMessageContainingAll(
+                        "cluster is there twice",
+                        "bind has quotes",
+                        "key.file has a comment",
+                        "voters has the same mistake as bind",
+                        "unknown keys: [votres]");
+    }
+
+    @Test
     @DisabledOnOs(OS.WINDOWS)
     void escapesAndSpacesAfterAValueWork() throws IOException {
         assertThat(directoryOf("data\\\\new  ")).isEqualTo(directory.resolve("data\\new"));

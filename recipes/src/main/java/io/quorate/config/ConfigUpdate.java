@@ -76,7 +76,8 @@ public final class ConfigUpdate {
     /**
      * Returns an update that restores the keys and values of an earlier revision. The running instances check the
      * values, but keys that they do not know are allowed. The rollback also ends a running {@linkplain #asCanaryFor
-     * canary}. It is published even if no instance answers, unless you also set or remove a key.
+     * canary}. It is published even if no instance answers, unless you also set or remove a key. Revision 0 is the
+     * state before the first publish, which has no keys.
      *
      * <p>Publishing fails with {@link InvalidConfigException} if the history no longer has the revision, or if the
      * revision belongs to a canary or rollout that was withdrawn.

@@ -3,6 +3,7 @@ package io.quorate.internal;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
+import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
@@ -20,7 +21,24 @@ public final class PlainText {
     /** The mark of UTF-8 in a file that was read as ISO 8859-1. */
     private static final String MISREAD_MARK = "\u00EF\u00BB\u00BF";
 
+    /** Half of a surrogate pair, which no valid input contains by itself. */
+    static final char MALFORMED = 0xDC00;
+
     private PlainText() {}
+
+    /** Returns a text in which each malformed part is a lone {@link #MALFORMED}. */
+    static String withMalformedParts(byte[] bytes) {
+        try {
+            return withoutMark(charsetOf(bytes)
+                    .newDecoder()
+                    .onMalformedInput(CodingErrorAction.REPLACE)
+                    .replaceWith(String.valueOf(MALFORMED))
+                    .decode(ByteBuffer.wrap(bytes))
+                    .toString());
+        } catch (CharacterCodingException e) {
+            throw new AssertionError(e);
+        }
+    }
 
     /** Returns a text. Malformed parts become U+FFFD. */
     public static String of(byte[] bytes) {

@@ -13,6 +13,13 @@ import java.util.regex.Pattern;
 public final class SyntaxMistakes {
 
     private static final Pattern INDENTING_TAB = Pattern.compile("(?m)^ *+\\t[ \\t]*+\\S");
+    private static final String YAML_KEY = "(?:[^\\s#:]|:(?=\\S)| (?!#))++:";
+    private static final String QUOTED = "(?:\"[^\"\\n]*+\"|'[^'\\n]*+')";
+
+    /** Matches a tab after a key as group 1, or one after a dash, after a quoted value, or on an empty line. */
+    private static final Pattern SEPARATING_TAB =
+            Pattern.compile("(?m)^ *+(?:- ++)*+(?:(" + YAML_KEY + ")|-|(?:" + YAML_KEY + " ++)?" + QUOTED + ")? *+\\t");
+
     private static final Pattern BEGINS_AS_JSON = Pattern.compile("\\s*+[{\\[/]");
 
     /** Matches a string, so that the search skips it, or the start of a comment as group 1. */
@@ -33,7 +40,8 @@ public final class SyntaxMistakes {
         boolean isJson = BEGINS_AS_JSON.matcher(text).lookingAt();
         return clause(encoding(text)
                 .or(() -> isJson ? comment(text, COMMENT_IN_YAML) : Optional.empty())
-                .or(() -> tab(text)));
+                .or(() -> tab(text))
+                .or(() -> isJson ? Optional.empty() : separatingTab(text)));
     }
 
     /**
@@ -76,6 +84,15 @@ public final class SyntaxMistakes {
         return found.find()
                 ? Optional.of(line(text, found.start()) + " is indented with a tab; YAML needs spaces")
                 : Optional.empty();
+    }
+
+    private static Optional<String> separatingTab(String text) {
+        Matcher found = SEPARATING_TAB.matcher(text);
+        if (!found.find()) {
+            return Optional.empty();
+        }
+        String place = found.start(1) >= 0 ? " after a colon" : "";
+        return Optional.of(line(text, found.start()) + " has a tab" + place + "; YAML needs spaces");
     }
 
     private static String line(String text, int index) {

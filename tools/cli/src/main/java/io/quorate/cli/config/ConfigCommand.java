@@ -379,7 +379,9 @@ public final class ConfigCommand extends Subcommand.Group {
     @Command(description = "Publishes the configuration of an earlier revision again.")
     int rollback(
             @Parameters(paramLabel = "NAME", description = NAME) String name,
-            @Parameters(paramLabel = "REVISION", description = "A revision that quorate config history shows.")
+            @Parameters(
+                            paramLabel = "REVISION",
+                            description = "A revision that quorate config history shows, or 0 to remove all keys.")
                     long revision,
             @Mixin PublishOptions options,
             @Mixin RolloutOptions rollout)

@@ -109,7 +109,7 @@ final class ConfigSender {
         if (options.isCanary()) {
             notices.changed("the other instances keep revision " + revision, "config", "withdraw", name);
         } else if (revision == 0) {
-            notices.changed("this is the first revision", "config", "delete", name);
+            notices.changed("this is the first revision", "config", "rollback", name, 0);
         } else {
             notices.changed("this replaces revision " + revision, "config", "rollback", name, revision);
         }

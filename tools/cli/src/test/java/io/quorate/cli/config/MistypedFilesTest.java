@@ -1,5 +1,6 @@
 package io.quorate.cli.config;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.Random;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -65,9 +67,67 @@ final class MistypedFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"db1 \n", "hunter2\t\r\n", "db1 ", "db1\\\\ \n", "a,\\\n  b \n"})
+    @ValueSource(strings = {"db1 \n", "hunter2\t\r\n", "db1 ", "db1\\\\ \n", "a,\\\n  b \n", "123456 \n", "1\\  \n"})
     void spaceAfterAValueIsRefused(String value) {
         assertRefused(ConfigFormat.PROPERTIES, "host=" + value, "host has a space or a tab after its value");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"true", "False", "0", "-1", "65535", "0.75"})
+    void spaceAfterABooleanOrAShortNumberIsDropped(String value) {
+        for (String end : List.of(" \n", "\t\r\n", "  ")) {
+            assertThat(read("a=" + value + end)).isEqualTo(read("a=" + value));
+        }
+        assertThat(read("a=" + value + "\\ \n").text("a")).contains(value + " ");
+    }
+
+    @Test
+    void oneRunNamesAllMistakes() {
+        assertRefused(
+                ConfigFormat.PROPERTIES,
+                "a=C:\\hunter2\nb=hunter2 \nc=1\nc=2\nd=\\d+ \ne=1\ne=1\n",
+                "line 1: a has a single backslash",
+                "line 2: b has a space",
+                "c is there twice, in lines 3 and 4",
+                "line 5: d has the same mistake as a",
+                "line 5: d has the same mistake as b",
+                "e is there twice, in lines 6 and 7");
+    }
+
+    @Test
+    void mistakesBeyondTheLimitAreCounted() {
+        String file =
+                IntStream.rangeClosed(1, 50).mapToObj(i -> "k" + i + "=x \n").collect(Collectors.joining());
+
+        assertThatThrownBy(() -> read(file))
+                .hasMessageContaining("line 20: k20 ")
+                .hasMessageNotContaining("k21")
+                .hasMessageEndingWith("30 more");
+    }
+
+    @Test
+    void backslashBeforePunctuationMayBeRemoved() {
+        assertRefused(ConfigFormat.PROPERTIES, "a=hunter2\\;b\n", "as \\\\", "remove the backslash");
+        assertThatThrownBy(() -> read("a=C:\\data\n")).hasMessageNotContaining("remove");
+    }
+
+    @Test
+    void onlyACommentMayBeInAnotherEncoding() {
+        assertThat(ConfigFormat.PROPERTIES.read("# Größe\n! café\nsize=1\n".getBytes(ISO_8859_1)))
+                .isEqualTo(read("size=1"));
+        for (String line : List.of("a=Größe", "größe=1", "a=b,\\\n# café")) {
+            assertThatThrownBy(() -> ConfigFormat.PROPERTIES.read(("# é\n" + line).getBytes(ISO_8859_1)))
+                    .hasMessageContainingAll("is not UTF-8", "Line 2");
+        }
+    }
+
+    @Test
+    void replacementCharacterAndEmojiAreValidValues() throws IOException {
+        ByteArrayOutputStream file = new ByteArrayOutputStream();
+        file.write("# Größe\n".getBytes(ISO_8859_1));
+        file.write("a=\uFFFD\uD83D\uDC00\n".getBytes(UTF_8));
+
+        assertThat(ConfigFormat.PROPERTIES.read(file.toByteArray()).text("a")).contains("\uFFFD\uD83D\uDC00");
     }
 
     @Test
@@ -129,6 +189,26 @@ final class MistypedFilesTest {
     @Test
     void tabInYamlIsNamed() {
         assertRefused(ConfigFormat.YAML, "pool:\n\tsize: hunter2\n", "line 2 is indented with a tab");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"size:\thunter2", "size: \thunter2", "size:\t", "- max size:\t1", "\"a:b\":\t1"})
+    void tabAfterAColonInYamlIsNamed(String line) {
+        assertRefused(ConfigFormat.YAML, "pool:\n  " + line + "\n", "line 2 has a tab after a colon");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"-\thunter2", "size: \"hunter2\"\t# note", "- 'hunter2'\t", "\t"})
+    void otherTabThatYamlRefusesIsNamed(String line) {
+        assertRefused(ConfigFormat.YAML, "pool:\n  " + line + "\n", "line 2 has a tab;");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"# note:\tx\na: [", "a: 1 # note:\tx\nb: [", "a: \"x:\ty\"\nb: [", "{\"a\":\t1"})
+    void tabThatYamlAllowsIsNotBlamed(String text) {
+        assertThatThrownBy(() -> ConfigFormat.YAML.read(text.getBytes(UTF_8)))
+                .hasMessageContaining("is not valid YAML")
+                .hasMessageNotContaining("tab");
     }
 
     @ParameterizedTest
