@@ -2,6 +2,7 @@ package io.quorate.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.quorate.support.Full;
 import io.quorate.support.Gate;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class UserSignalsTest {
 
     private static final String SERVICE = """
-            for name in HUP USR1 USR2; do trap "echo $name" $name; done
+            for name in USR1 USR2; do trap "echo $name" $name; done
             trap 'echo TERM; exit 5' TERM
             echo ready
             while :; do sleep 0.02; done
@@ -72,13 +73,22 @@ final class UserSignalsTest {
         assertThat(output.readLine()).isEqualTo(signal);
     }
 
+    private List<ProcessHandle> witnesses() {
+        return quorate.children()
+                .filter(child -> child.info().command().orElse("").endsWith("/cat"))
+                .toList();
+    }
+
     @Test
     void commandGetsEachSignalOnce() throws Exception {
         start("lead", SERVICE, "--");
 
-        for (long id : List.of(quorate.pid(), -quorate.pid())) {
-            assertArrives("USR1", id);
-            assertArrives("USR2", id);
+        for (String signal : List.of("USR1", "USR2")) {
+            assertArrives(signal, quorate.pid());
+            List<ProcessHandle> before = witnesses();
+            assertArrives(signal, -quorate.pid());
+            // A signal to the group ends the witness, and only its successor recognizes the next one.
+            await().atMost(OldInstance.LIMIT).until(() -> !before.containsAll(witnesses()));
         }
 
         assertArrives("TERM", quorate.pid());
