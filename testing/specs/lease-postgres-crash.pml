@@ -2,12 +2,16 @@
  * Two clients compete for a lock on PostgreSQL, and client 0 has set flushLocks to false. Client 1 has the default
  * options, or also that option with -DRIVAL_SKIPS, or losslessFailover with -DRIVAL_IS_LOSSLESS. The server crashes and
  * loses the end of its log. With -DFAILOVER a standby that lags takes over instead. With -DSPLIT a synchronous standby
- * is promoted while the former primary keeps running, and each call can reach either server.
+ * is promoted while the former primary keeps running, and each call can reach either server. With -DEVICTS an operator
+ * can remove a ticket at any time, without a flush.
  *
  * Properties
  *   isExclusive: while GrantedTicket.isHeld() is true, no other client has been granted the lock since this one was.
+ *     An evicted holder is exempt, because an eviction does not wait for it.
  *   isFenced: a fenced transaction commits only while its ticket is the first. -DFAILOVER does not promise this, and
  *     -DONLY_LEASES skips the check, so that a search continues until it finds two holders.
+ *   isOrdered: a holder commits no fenced transaction after the next one was granted the lock. It is checked together
+ *     with isFenced.
  *
  * Bounds
  *   Each of the two clients has one session and one ticket. There are CRASHES crashes or promotions, and only the first
@@ -71,7 +75,7 @@ typedef Database {
     byte lost[2];         /* sessions.lost_stamps, with one bit for each stamp */
     byte untilSilent[2];
     byte place[2];        /* the ticket's place in the queue from 1, or 0 without a ticket */
-    bool missesRemoval[2] /* A session was removed at a revision that this client has not seen. */
+    bool missesRemoval[2] /* A ticket was removed by force at a revision that this client has not seen. */
 };
 /* "durable" is blank until the log stops reaching it. "former" is blank unless a former primary keeps running. */
 Database primary, durable, former, blank;
@@ -80,13 +84,14 @@ byte crashes, highestLostStamp;
 
 typedef Client {
     mtype state = unopened;
+    bool isEvicted;
     byte stamp;      /* SessionConnection.stamp */
     byte provenTicks /* the time until ExchangeSession.provenUntilNanos */
 };
 Client client[2];
 
 byte lastGranted = NOBODY;
-bool isExclusive = true, isFenced = true, neverReached = true;
+bool isExclusive = true, isFenced = true, isOrdered = true, neverReached = true;
 
 /* GrantedTicket.isProven */
 #define isHeld(c) (client[c].state == granted && client[c].provenTicks > 0)
@@ -198,6 +203,12 @@ inline removeTicket(db, c) {
     db.place[other(c)] = (db.place[other(c)] > 0 -> 1 : 0)
 }
 
+/* quorate.note_removal */
+inline noteRemoval(db, c) {
+    db.missesRemoval[other(c)] = db.missesRemoval[other(c)] ||
+        (db.place[c] > 0 && hasOption(other(c)) && exists(db, other(c)))
+}
+
 #define me client[_pid]
 
 /* LocalQueue */
@@ -256,12 +267,21 @@ inline serve(db) {
     :: d_step { /* quorate.remove_session: another client expires the session, or its owner closes it. */
         (exists(db, _pid) && (db.untilSilent[_pid] == 0 || me.state == released)
             && isChecked(db) && !isQuarantined(db)) ->
-        db.missesRemoval[other(_pid)] = (db.place[_pid] > 0 && hasOption(other(_pid)) && exists(db, other(_pid)));
+        noteRemoval(db, _pid);
         db.missesRemoval[_pid] = false;
         db.rowStamp[_pid] = 0;
         db.lost[_pid] = 0;
         db.untilSilent[_pid] = 0;
         removeTicket(db, _pid) }
+#ifdef EVICTS
+    :: d_step { /* quorate.apply_commit for Admin.evict, or quorate.delete_key */
+        db.place[_pid] > 0 && isChecked(db) && !isQuarantined(db) ->
+#ifndef NO_FLUSH_AFTER_EVICTION
+        noteRemoval(db, _pid);
+#endif
+        me.isEvicted = (me.state == granted);
+        removeTicket(db, _pid) }
+#endif
     fi
 }
 
@@ -359,20 +379,25 @@ active proctype Environment() {
 #endif
 #define passesGuards(c) (primary.place[c] > 0 && (!hasOption(c) || passesStamp(c)))
 #define canCommit(c) (client[c].state == granted && canFlush && passesGuards(c))
+#define holdsAlone(c) (!isHeld(c) || lastGranted == c || client[c].isEvicted)
 
 active proctype Property() {
     do
     :: d_step {
-        isExclusive = (!isHeld(0) || lastGranted == 0) && (!isHeld(1) || lastGranted == 1);
+        isExclusive = holdsAlone(0) && holdsAlone(1);
         assert(isExclusive);
 #if !defined(FAILOVER) && !defined(ONLY_LEASES)
         isFenced = (!canCommit(0) || primary.place[0] == 1) && (!canCommit(1) || primary.place[1] == 1);
         assert(isFenced);
+        isOrdered = (!canCommit(0) || lastGranted == 0) && (!canCommit(1) || lastGranted == 1);
+        assert(isOrdered);
 #endif
 #if defined(REACH_SURVIVING_LEASE)
         neverReached = !(isHeld(0) && isQuarantined(primary) && primary.untilPauseEnds == 0);
 #elif defined(REACH_SUCCESSOR)
         neverReached = !(crashes == CRASHES && isHeld(1) && client[0].state == granted && primary.epochStamp > 0);
+#elif defined(REACH_EVICTED_HOLDER)
+        neverReached = !(crashes == CRASHES && client[1].isEvicted && isHeld(1) && isHeld(0));
 #elif defined(REACH_GRANT_BY_FORMER)
         neverReached = !(isHeld(0) && former.place[0] == 1 && primary.place[0] == 0 && isQuarantined(primary));
 #endif

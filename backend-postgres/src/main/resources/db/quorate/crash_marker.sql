@@ -3,7 +3,7 @@ create unlogged table quorate.crash_marker (
     -- The epoch that the last crash has begun, and the length of its quarantine if that is not the usual one.
     epoch_stamp bigint,
     pause_ms int,
-    -- The last revision at which the end of a session has removed entries. Null until a session skips flushes.
+    -- The last revision at which a ticket was removed without its release. Null until a session skips flushes.
     removal_revision bigint
 ) with (autovacuum_vacuum_scale_factor = 0, autovacuum_vacuum_threshold = 500, vacuum_truncate = false);
 

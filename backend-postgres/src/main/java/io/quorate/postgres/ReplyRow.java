@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * REVISION LONGEST_TIMEOUT IS_QUARANTINED STAMP IS_SERVED ORIGIN EPOCH_STAMP FLUSH   the results, between semicolons
  * POSITION CREATED MODIFIED OWNER CREATED_AT KEY                                     the value
+ * POSITION "omitted" BYTES, and after two empty words, the KEY of a change
  * ...
  * </pre>
  *
@@ -37,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  * place of its value, a removed ticket has the key of the first ticket that is left in its queue. The changes are those
  * of the session's watches. IS_SERVED is false if the server has only renewed the session, and has postponed the
  * exchange. FLUSH is {@code off} if the commit has not waited for the disk, and is missing otherwise.
+ *
+ * <p>A read that exceeds the {@link ReplyLimit} has one line with its size instead of its entries. If the changes
+ * exceed the limit, each change with a value has such a line.
  *
  * @param stamp the rising number that the server gave to this renewal of the session
  * @param longestTimeout the longest timeout of any session
@@ -56,7 +60,8 @@ record ReplyRow(
      * Reads the row; empty if the session has expired. With {@code onlyRenews}, the call has replaced a failed exchange
      * by a mere renewal, so the reply counts as postponed.
      */
-    static Optional<ReplyRow> read(ResultSet row, Exchange exchange, boolean onlyRenews) throws SQLException {
+    static Optional<ReplyRow> read(ResultSet row, Exchange exchange, boolean onlyRenews, long limitBytes)
+            throws SQLException {
         Array array = row.getArray(1);
         if (array == null) {
             return Optional.empty();
@@ -64,12 +69,24 @@ record ReplyRow(
         byte[][][] lines = (byte[][][]) array.getArray();
         Map<Key, Optional<Entry>> changes = new HashMap<>();
         Map<Key, Key> firstTickets = new HashMap<>();
+        Map<Integer, BackendUnavailableException> omittedReads = new HashMap<>();
+        Map<Key, BackendUnavailableException> omittedChanges = new HashMap<>();
+        BackendUnavailableException changesFailure = null;
         List<List<Entry>> reads = new ArrayList<>();
         exchange.reads().forEach(read -> reads.add(new ArrayList<>()));
         for (int i = 1; i < lines.length; i++) {
             String[] words = new String(lines[i][0], UTF_8).split(" ", 6);
             int position = Integer.parseInt(words[0]);
-            if (position == 0) {
+            boolean isOmitted = words[1].equals("omitted");
+            if (isOmitted && position == 0) {
+                if (changesFailure == null) {
+                    changesFailure = tooLarge("the changed data of the watched keys", words[2], limitBytes);
+                }
+                omittedChanges.put(Key.of(words[5]), changesFailure);
+            } else if (isOmitted) {
+                Key key = exchange.reads().get(position - 1).range().key();
+                omittedReads.put(position - 1, tooLarge("the data at and below " + key, words[2], limitBytes));
+            } else if (position == 0) {
                 Key key = Key.of(words[5]);
                 Optional<Entry> entry = entry(words, lines[i][1]);
                 changes.put(key, entry);
@@ -79,16 +96,26 @@ record ReplyRow(
             } else {
                 reads.get(position - 1).add(entry(words, lines[i][1]).orElseThrow());
             }
+            // The entry has its own copy of the value.
+            lines[i][1] = null;
         }
 
         String[] state = new String(lines[0][0], UTF_8).split(" ", -1);
         long revision = Long.parseLong(state[0]);
         boolean isServed = state[4].equals("t") && !onlyRenews;
         boolean isFlushed = state.length == 7;
+        Exchange.Omissions omissions = new Exchange.Omissions(omittedReads, omittedChanges);
         Exchange.Reply reply = isServed
                 ? new Exchange.Reply(
-                        revision, results(lines[0][1], exchange), reads, changes, firstTickets, false, isFlushed)
-                : Exchange.Reply.postponed(revision, changes);
+                        revision,
+                        results(lines[0][1], exchange),
+                        reads,
+                        changes,
+                        firstTickets,
+                        omissions,
+                        false,
+                        isFlushed)
+                : new Exchange.Reply(revision, List.of(), List.of(), changes, Map.of(), omissions, true, true);
         return Optional.of(new ReplyRow(
                 reply,
                 Long.parseLong(state[3]),
@@ -96,6 +123,13 @@ record ReplyRow(
                 state[2].equals("t"),
                 state[5],
                 Long.parseLong(state[6])));
+    }
+
+    private static BackendUnavailableException tooLarge(String what, String bytes, long limitBytes) {
+        return SqlFailures.unavailable(
+                BackendUnavailableException.Reason.OVERLOADED,
+                what + " is too large for this client: it has " + bytes + " bytes, and all reads of one request may"
+                        + " have " + limitBytes + " together; store less there, or give the JVM more heap with -Xmx");
     }
 
     private static Optional<Entry> entry(String[] words, byte @Nullable [] value) {

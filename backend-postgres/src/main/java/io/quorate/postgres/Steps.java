@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes an {@link Exchange}, one round trip of a session, for the stored procedure {@code exchange}. Each step is one
- * index of four parallel arrays, as this table shows. The reads come last.
+ * index of four parallel arrays, as this table shows. The reads follow the writes.
  *
  * <pre>
  * action                 key      value  number
@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * dequeue                ticket
  * read, read keys        key             depth
  * read names             key             depth; stops at a limit
+ * limit                                  how many bytes of entries the reply may have
  * </pre>
  */
 final class Steps {
@@ -46,7 +47,7 @@ final class Steps {
      */
     private final boolean isDiskFull;
 
-    Steps(Exchange exchange, boolean isDiskFull) {
+    Steps(Exchange exchange, boolean isDiskFull, long replyBytes) {
         this.isDiskFull = isDiskFull;
         exchange.watched().forEach(range -> add("watch", range));
         exchange.unwatched().forEach(range -> add("unwatch", range));
@@ -55,6 +56,7 @@ final class Steps {
         steps.subList(firstWrite, steps.size()).forEach(step -> addLineage(step.key()));
         hasChanges = !steps.isEmpty();
         exchange.reads().forEach(read -> add(actionOf(read), read.range()));
+        steps.add(new Step("limit", "", null, replyBytes));
     }
 
     private static String actionOf(Exchange.Read read) {

@@ -104,6 +104,7 @@ begin
     with removed as (
         delete from quorate.entries where key in (select key from quorate.entries_in(p_key, 2)) returning key)
     select coalesce(array_agg(key), '{}') into v_keys from removed;
+    perform quorate.note_removal(v_revision) where exists (select from unnest(v_keys) key where quorate.is_ticket(key));
     perform pg_notify(s.channel, s.id::text)
     from unnest(quorate.announce(v_keys, v_revision)) watcher, quorate.session(watcher) s;
     return cardinality(v_keys);

@@ -16,6 +16,8 @@ final class CrashSqlTest extends SqlTest {
     /** Crash recovery empties the unlogged table. */
     static final String CRASH = "delete from quorate.crash_marker;";
 
+    static final String LOG_MARKER = "alter table quorate.crash_marker set logged;";
+
     private static final String UNFLUSHED = "channel = 'news_unflushed'";
     private static final String CHECK = "select quorate.checked_head(false);";
     private static final String MARKERS = "select count(*) from quorate.crash_marker;";
@@ -202,6 +204,13 @@ final class CrashSqlTest extends SqlTest {
 
         assertTrial(onAurora + open("news"), "t");
         assertTrial(onAurora + open("news_unflushed"), error(SqlFailures.SCHEMA_NOT_READY));
+    }
+
+    @Test
+    void loggedMarkerRefusesOnlyASessionThatDoesNotFlush() {
+        assertTrial(LOG_MARKER + open("news"), "t");
+        assertTrial(LOG_MARKER + open("news_unflushed"), error(SqlFailures.SCHEMA_NOT_READY));
+        assertTrial(LOG_MARKER + "alter table quorate.crash_marker set unlogged;" + open("news_unflushed"), "t");
     }
 
     @ParameterizedTest

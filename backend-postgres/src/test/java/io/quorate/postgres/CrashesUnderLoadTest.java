@@ -3,6 +3,7 @@ package io.quorate.postgres;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Quorate;
 import io.quorate.lease.Lease;
 import io.quorate.postgres.CrashWorkload.Recipe;
 import io.quorate.spi.testing.TcpProxy;
@@ -12,6 +13,7 @@ import io.quorate.support.postgres.LogWriter;
 import io.quorate.support.postgres.PgBouncer;
 import io.quorate.support.postgres.PostgresServer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -32,7 +34,7 @@ import org.postgresql.ds.PGSimpleDataSource;
  * PgBouncer. The system property {@code kills} sets the number of kills.
  *
  * <p>Other clients flush the log every few milliseconds, so a kill at a random time rarely loses a grant. Most kills
- * therefore come from a task that has just got its lease.
+ * therefore come from a task that has just got its lease. Each tenth kill follows a {@link TicketRemoval}.
  */
 @Full
 @EnabledIf(value = "io.quorate.support.postgres.PgBouncer#isInstalled", disabledReason = "PgBouncer is not installed")
@@ -52,6 +54,7 @@ final class CrashesUnderLoadTest extends ServerTest {
     private final Random random = new Random(seed);
     private final AtomicReference<@Nullable Trap> armed = new AtomicReference<>();
     private final Map<String, TcpProxy> unflushedClients = new ConcurrentHashMap<>();
+    private final List<TcpProxy> proxies = new ArrayList<>();
     private final Map<String, Integer> counts = new TreeMap<>();
 
     @Test
@@ -62,7 +65,9 @@ final class CrashesUnderLoadTest extends ServerTest {
         int kills = Integer.getInteger("kills", 200);
 
         for (int kill = 1; kill <= kills; kill++) {
-            if (random.nextInt(4) == 0) {
+            if (kill % 10 == 0) {
+                killAfterRemoval(List.of(TicketRemoval.values()).get(kill / 10 % TicketRemoval.values().length));
+            } else if (random.nextInt(4) == 0) {
                 killAtRandomTime();
             } else {
                 killAtGrant();
@@ -96,6 +101,7 @@ final class CrashesUnderLoadTest extends ServerTest {
 
     private void add(CrashWorkload workload, String name, int port, boolean flushLocks) throws Exception {
         TcpProxy proxy = own(new TcpProxy(port));
+        proxies.add(proxy);
         if (!flushLocks) {
             unflushedClients.put(name, proxy);
         }
@@ -141,6 +147,43 @@ final class CrashesUnderLoadTest extends ServerTest {
             }
         } finally {
             trap.recovered().complete(true);
+        }
+    }
+
+    /** Kills the server as soon as a waiter has got the lock of a holder whose ticket an operator has removed. */
+    private void killAfterRemoval(TicketRemoval removal) throws Exception {
+        PostgresOptions unflushed = PostgresOptions.builder().flushLocks(false).build();
+        try (TcpProxy proxy = new TcpProxy(server.port());
+                PostgresBackend direct = PostgresBackend.create(server.dataSource(), unflushed);
+                PostgresBackend proxied = PostgresBackend.create(through(proxy));
+                Quorate waiter = client("waiter", direct, SESSION);
+                Quorate holder = client("holder", proxied, SESSION);
+                LogWriter writer = server.logWriter()) {
+            String name = "evicted-" + random.nextInt();
+            Lease evicted = holder.lock(name).acquire(LIMIT);
+            CompletableFuture<?> killed = waiter.lock(name).acquireAsync().thenRun(writer::kill);
+            awaitRenewals(await(waiter.context().session()), 1);
+            writer.suspend();
+            TicketRemoval.openOperatorSession(server, (int) SESSION.toMillis());
+            // A flush of any other client would save the removal.
+            proxies.forEach(ServerTest::silence);
+            silence(proxy);
+            try {
+                removal.remove(server, evicted);
+            } catch (IllegalStateException e) {
+                // The kill can overtake the reply.
+                assertThat(SqlFailures.stateOf(e)).as("%s", e).matches("(08|57P).*");
+            }
+            await(killed);
+            writer.awaitRecovery();
+            proxy.refuse(false);
+
+            assertThat(hasTicket(evicted))
+                    .as("the ticket is back after %s with seed %d, so a fence accepts it", removal, seed)
+                    .isFalse();
+            count("kills after " + removal);
+        } finally {
+            proxies.forEach(each -> each.refuse(false));
         }
     }
 

@@ -95,6 +95,7 @@ final class ExchangeProofTest {
                     Collections.nCopies(exchange.reads().size(), List.of()),
                     Map.of(),
                     Map.of(),
+                    Exchange.Omissions.NONE,
                     false,
                     renews);
         }

@@ -208,8 +208,22 @@ enum SqlLeaseBug {
     REMOVAL_SKIPS_THE_FLUSH(
             UnflushedSqlTest.class,
             "replyAfterTheRemovalOfASessionFlushes",
-            "set removal_revision = v_revision",
-            "set removal_revision = 0"),
+            "note_removal(v_revision) where v_free",
+            "note_removal(0) where v_free"),
+    EVICTION_SKIPS_THE_FLUSH(
+            UnflushedSqlTest.class, "replyAfterAnEvictionFlushes", "note_removal(p_revision);", "note_removal(0);"),
+    DELETE_KEY_SKIPS_THE_FLUSH(
+            UnflushedSqlTest.class,
+            "replyAfterDeleteKeyFlushes",
+            "note_removal(v_revision) where exists",
+            "note_removal(0) where exists"),
+    LOGGED_MARKER_IS_ACCEPTED(
+            CrashSqlTest.class,
+            "loggedMarkerRefusesOnlyASessionThatDoesNotFlush",
+            "elsif not quorate.is_marker_unlogged()",
+            "elsif false"),
+    OPEN_SESSION_IGNORES_A_LOGGED_MARKER(
+            UnflushedSqlTest.class, "openSessionFlushesOnceTheMarkerIsLogged", "and quorate.is_marker_unlogged()", ""),
     OPENING_STARTS_NO_RECORD_OF_REMOVALS(
             UnflushedSqlTest.class,
             "removalsAreRecordedOnlyOnceASessionSkipsFlushes",

@@ -2,7 +2,9 @@ package io.quorate.postgres;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.OwnershipLostException;
 import io.quorate.Quorate;
 import io.quorate.lease.LockLease;
 import io.quorate.spi.Backend;
@@ -26,6 +28,7 @@ import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Shows on a real server which flushes {@code flushLocks=false} saves, and what a crash then costs. */
@@ -98,6 +101,36 @@ final class UnflushedLocksTest extends ServerTest {
     private boolean hasTicket(LockLease lease) {
         return !server.query("select key from quorate.entries where owner is not null and created = " + lease.token())
                 .isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void evictedHolderCannotCommitAfterACrash(TicketRemoval removal) throws Exception {
+        TcpProxy proxy = proxy();
+        Quorate holder = client("holder", backend(through(proxy), true), LONG);
+        TcpProxy waiterProxy = proxy();
+        Quorate waiter = client("waiter", backend(through(waiterProxy), false), LONG);
+        PostgresFence fence = PostgresFence.of(holder);
+        LockLease evicted = holder.lock("a").acquire();
+        CompletableFuture<LockLease> next = waiter.lock("a").acquireAsync();
+        eventually(() -> watchers() == 2);
+        TicketRemoval.openOperatorSession(server, 60_000);
+        LogWriter writer = own(server.logWriter());
+        writer.suspend();
+        silence(proxy);
+
+        removal.remove(server, evicted);
+        await(next);
+        silence(waiterProxy);
+        writer.kill();
+        writer.awaitRecovery();
+
+        Connection transaction = transaction();
+        assertThatThrownBy(() -> {
+                    fence.protect(transaction, evicted);
+                    transaction.commit();
+                })
+                .isInstanceOf(OwnershipLostException.class);
     }
 
     @Test

@@ -115,6 +115,45 @@ final class UnflushedSqlTest extends SqlTest {
         assertTrial(reply("1, 5500, 1001, 0, 3, false", ENQUEUE), SKIPS);
     }
 
+    /** A crash could otherwise bring the ticket back, and its holder could commit after the next one. */
+    @Test
+    void replyAfterAnEvictionFlushes() {
+        assertRemovalIsFlushed(deleteInCommit(TICKET));
+    }
+
+    @Test
+    void replyAfterDeleteKeyFlushes() {
+        assertRemovalIsFlushed("select quorate.delete_key('" + TICKET + "');");
+        assertRemovalIsFlushed("select quorate.delete_key('/queue');");
+    }
+
+    private static void assertRemovalIsFlushed(String removal) {
+        assertTrial(removal + reply("1, 5500, 1000, 0, 3, false", ENQUEUE), FLUSHES);
+        assertTrial(removal + reply("1, 5500, 1000, 0, 3, false", READ_QUEUE), FLUSHES);
+        assertTrial(removal + reply("1, 5500, 1001, 0, 3, false", ENQUEUE), SKIPS);
+    }
+
+    private static String deleteInCommit(String key) {
+        return "select quorate.apply_commit('{delete}', '{" + key + "}', '{}', '{-1}', 1, quorate.take_revisions(1));";
+    }
+
+    @Test
+    void removalOfAValueCausesNoFurtherFlush() {
+        assertTrial(deleteInCommit("/value") + reply(ENQUEUE), SKIPS);
+        assertTrial("select quorate.delete_key('/value');" + reply(ENQUEUE), SKIPS);
+    }
+
+    @Test
+    void openSessionFlushesOnceTheMarkerIsLogged() {
+        assertTrial(CrashSqlTest.LOG_MARKER + reply(ENQUEUE), FLUSHES);
+        assertTrial(CrashSqlTest.LOG_MARKER + reply(READ_QUEUE), FLUSHES);
+    }
+
+    @Test
+    void limitOfTheReplyCausesNoFlush() {
+        assertTrial(reply(steps("read keys,limit", "/queue,/", "1,10000")), SKIPS);
+    }
+
     @Test
     void removalsAreRecordedOnlyOnceASessionSkipsFlushes() {
         String remove = "select quorate.remove_session(s) from quorate.session(2) s;";

@@ -176,8 +176,8 @@ public final class RecipeKeys {
 
     /**
      * Lists the keys below a parent without their values, in any order. If the backend refuses a listing of
-     * {@link Listing.Content#NAMES} as too large, this method asks for {@link Listing.Content#KEYS}, which has no
-     * limit. Use it where the number of children depends on the user's data.
+     * {@link Listing.Content#NAMES} as too large, this method asks for {@link Listing.Content#KEYS}, which has no limit
+     * of its own. Use it where the number of children depends on the user's data.
      */
     public static CompletableFuture<Listing> list(Session session, Key parent, Read mode) {
         return session.list(parent, Listing.Content.NAMES, mode)

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.ListIterator;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -155,16 +156,21 @@ final class Backlog {
         }
         List<Runnable> results = new ArrayList<>();
         Iterator<Exchange.Result> written = reply.results().iterator();
-        Iterator<List<Entry>> read = reply.reads().iterator();
+        ListIterator<List<Entry>> read = reply.reads().listIterator();
         for (Request request : sent) {
             if (request instanceof Writing writing) {
                 Exchange.Result result = written.next();
                 results.add(() -> writing.receiver().accept(result));
+                continue;
+            }
+            QuorateException omission = reply.omissions().reads().get(read.nextIndex());
+            List<Entry> entries = read.next();
+            if (omission != null) {
+                results.add(() -> fail(request, omission));
             } else if (request instanceof Reading reading) {
-                List<Entry> entries = read.next();
                 results.add(() -> reading.receiver().accept(entries, reply.revision()));
             } else if (request instanceof Loading loading) {
-                loading.watch().load(reply.revision(), read.next());
+                loading.watch().load(reply.revision(), entries);
             }
         }
         results.forEach(Runnable::run);

@@ -133,6 +133,25 @@ public record Exchange(
     }
 
     /**
+     * The parts that a store has left out of a reply, because the client has no room for them.
+     *
+     * @param reads the failure of each such read, by its index in {@link Exchange#reads()}. The reply has an empty list
+     *     in its place
+     * @param changes the failure of each changed key whose entry is missing. It ends the watches of that key
+     */
+    public record Omissions(
+            Map<Integer, BackendUnavailableException> reads, Map<Key, BackendUnavailableException> changes) {
+
+        /** The reply is complete. */
+        public static final Omissions NONE = new Omissions(Map.of(), Map.of());
+
+        @Override
+        public String toString() {
+            return Printable.describe(this);
+        }
+    }
+
+    /**
      * The reply to an exchange. Everything that it shows must be durable, unless {@code renews} is false.
      *
      * @param revision the newest revision of the store, at which all reads and changes are true
@@ -143,6 +162,7 @@ public record Exchange(
      * @param firstTickets for a ticket that the changes show as removed, the key of the ticket that is now the first in
      *     its queue. The store may leave it out. The next holder of a lock then needs another exchange to read the
      *     queue
+     * @param omissions the reads and changes that were too large
      * @param postponed whether the store has only renewed the session. The same exchange then arrives again
      * @param renews whether the renewal is durable, and so extends the session's leases. It may be false only if the
      *     exchange has no maintenance, and concerns nothing but tickets. A store that loses what such a reply has shown
@@ -154,10 +174,11 @@ public record Exchange(
             List<List<Entry>> reads,
             Map<Key, Optional<Entry>> changes,
             Map<Key, Key> firstTickets,
+            Omissions omissions,
             boolean postponed,
             boolean renews) {
 
-        /** Creates a reply that is durable. */
+        /** Creates a reply that is complete and durable. */
         public Reply(
                 long revision,
                 List<Result> results,
@@ -165,7 +186,7 @@ public record Exchange(
                 Map<Key, Optional<Entry>> changes,
                 Map<Key, Key> firstTickets,
                 boolean postponed) {
-            this(revision, results, reads, changes, firstTickets, postponed, true);
+            this(revision, results, reads, changes, firstTickets, Omissions.NONE, postponed, true);
         }
 
         /** Creates the reply to an exchange that the store has served. */

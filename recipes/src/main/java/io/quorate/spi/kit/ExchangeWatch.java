@@ -102,6 +102,14 @@ final class ExchangeWatch implements Watch {
         }
     }
 
+    /** Ends the watch if it has missed a change. A watch that is not loaded yet misses none. */
+    void endIfOmitted(Exchange.Omissions omissions) {
+        omissions.changes().entrySet().stream()
+                .filter(change -> isLoaded && range.contains(change.getKey()))
+                .findAny()
+                .ifPresent(change -> end(change.getValue()));
+    }
+
     /** Returns the first ticket of the queue that the watched ticket has left, if the store has named it. */
     private Optional<QueueEntry> firstTicketIn(Exchange.Reply reply) {
         return Optional.ofNullable(reply.firstTickets().get(namespace.absolute(key)))

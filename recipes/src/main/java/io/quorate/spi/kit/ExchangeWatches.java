@@ -64,6 +64,7 @@ final class ExchangeWatches {
 
     /** Delivers the changes of a reply. After a lost connection ({@code gap}), each watch gets a batch. */
     void update(Exchange.Reply reply, boolean gap) {
+        atOrAbove(reply.omissions().changes().keySet()).forEach(watch -> watch.endIfOmitted(reply.omissions()));
         Collection<ExchangeWatch> receivers =
                 gap ? numbers.keySet() : atOrAbove(reply.changes().keySet());
         receivers.forEach(watch -> watch.update(reply, gap));

@@ -29,6 +29,8 @@ public interface StoreConnection extends AutoCloseable {
      * @throws SessionExpiredException if the store has ended the session
      * @throws BackendUnavailableException if there is no reply. The session is then suspended, and sends the same
      *     exchange again. Any other exception has the same effect
+     * @throws OutOfMemoryError if the reply does not fit into the heap. The session repeats the exchange until its
+     *     timeout has passed, and then ends. To avoid that, reply with {@link Exchange.Omissions}
      */
     Exchange.Reply exchange(Exchange exchange);
 

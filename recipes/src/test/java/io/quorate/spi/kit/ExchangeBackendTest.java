@@ -76,6 +76,22 @@ final class ExchangeBackendTest {
     }
 
     @Test
+    void replyThatNeverFitsEndsTheSessionAfterItsTimeout() {
+        Session session = backend.open(OPTIONS).join();
+        store.plannedReplies.addAll(Collections.nCopies(100, () -> {
+            throw new OutOfMemoryError("planned");
+        }));
+        CompletableFuture<?> read = session.get(KEY, Read.LATEST);
+        awaitState(session, SessionState.SUSPENDED);
+
+        nanos.addAndGet(OPTIONS.timeout().toNanos());
+
+        assertThat(read).failsWithin(LIMIT).withThrowableThat().withCauseInstanceOf(SessionExpiredException.class);
+        assertThat(store.closed).succeedsWithin(LIMIT);
+        assertThat(store.hasEnded).isTrue();
+    }
+
+    @Test
     void errorInACallersTaskLeavesTheSessionOpen() {
         Session session = backend.open(OPTIONS).join();
 
