@@ -20,6 +20,13 @@ public final class SyntaxMistakes {
     private static final Pattern SEPARATING_TAB =
             Pattern.compile("(?m)^ *+(?:- ++)*+(?:(" + YAML_KEY + ")|-|(?:" + YAML_KEY + " ++)?" + QUOTED + ")? *+\\t");
 
+    /** Matches the start of a line up to a quoted scalar, or up to the end of the header of a block scalar. */
+    private static final Pattern SCALAR = Pattern.compile("(?m)^(?<lead> *+(?:- ++)*+)(?<key>" + YAML_KEY + " ++)??"
+            + "(?:[!&]\\S*+ ++)*+(?:\"(?:[^\"\\\\]|\\\\(?s:.))*+\"(?!:)|'(?:[^']|'')*+'(?!:)"
+            + "|(?<block>[|>])[-+]?(?<indent>[1-9])?[-+]?(?: ++#.*+| *+)$)");
+
+    private static final Pattern NON_BLANK_LINE = Pattern.compile("(?m)^ *+(?=.)");
+
     private static final Pattern BEGINS_AS_JSON = Pattern.compile("\\s*+[{\\[/]");
 
     /** Matches a string, so that the search skips it, or the start of a comment as group 1. */
@@ -38,10 +45,11 @@ public final class SyntaxMistakes {
     /** Explains why a YAML parser has refused a document, which may be JSON. */
     public static String ofYaml(String text) {
         boolean isJson = BEGINS_AS_JSON.matcher(text).lookingAt();
+        String structure = withoutTabsInScalars(text);
         return clause(encoding(text)
                 .or(() -> isJson ? comment(text, COMMENT_IN_YAML) : Optional.empty())
-                .or(() -> tab(text))
-                .or(() -> isJson ? Optional.empty() : separatingTab(text)));
+                .or(() -> tab(structure))
+                .or(() -> isJson ? Optional.empty() : separatingTab(structure)));
     }
 
     /**
@@ -77,6 +85,36 @@ public final class SyntaxMistakes {
             }
         }
         return Optional.empty();
+    }
+
+    /** Replaces the tabs inside quoted scalars and block scalars, where YAML allows them. */
+    private static String withoutTabsInScalars(String text) {
+        StringBuilder result = new StringBuilder();
+        Matcher scalar = SCALAR.matcher(text);
+        while (scalar.find(result.length())) {
+            int end = scalar.group("block") == null ? scalar.end() : endOfBlock(text, scalar);
+            result.append(text, result.length(), scalar.start());
+            result.append(text.substring(scalar.start(), end).replace('\t', '_'));
+        }
+        return result.append(text, result.length(), text.length()).toString();
+    }
+
+    /** Returns the start of the first line after a header that is indented less than the content of its block. */
+    private static int endOfBlock(String text, Matcher header) {
+        String lead = header.group("lead");
+        int parentIndent = header.group("key") == null ? lead.lastIndexOf('-') : lead.length();
+        int indent = header.group("indent") == null ? -1 : parentIndent + Integer.parseInt(header.group("indent"));
+        Matcher line = NON_BLANK_LINE.matcher(text).region(header.end(), text.length());
+        while (line.find()) {
+            int spaces = line.end() - line.start();
+            if (indent < 0) {
+                indent = Math.max(spaces, parentIndent + 1);
+            }
+            if (spaces < indent) {
+                return line.start();
+            }
+        }
+        return text.length();
     }
 
     private static Optional<String> tab(String text) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.config.ConfigEntries;
@@ -209,6 +210,28 @@ final class MistypedFilesTest {
         assertThatThrownBy(() -> ConfigFormat.YAML.read(text.getBytes(UTF_8)))
                 .hasMessageContaining("is not valid YAML")
                 .hasMessageNotContaining("tab");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "script: |\n  all:\tfoo\n",
+                "script: |\r\n  all:\r\n\r\n  \tfoo\r\n",
+                "a:\n  - script: !!str >- # note\n      -\tfoo\n      \t\n",
+                "a:\n- |2\n    foo\n  all:\tfoo\n",
+                "a: \"x\n  all:\tfoo\"\n",
+                "a:\n  - 'it''s:\tfoo'\n"
+            })
+    void tabInsideAScalarIsNotBlamed(String text) {
+        assertThatCode(() -> ConfigFormat.YAML.read(text.getBytes(UTF_8))).doesNotThrowAnyException();
+        tabThatYamlAllowsIsNotBlamed(text + "b: [1, 2\n");
+    }
+
+    @Test
+    void tabOutsideABlockScalarIsNamed() {
+        assertRefused(ConfigFormat.YAML, "a: |\n  all:\tfoo\nb:\t1\n", "line 3 has a tab after a colon");
+        assertRefused(ConfigFormat.YAML, "a:\n- b: |\n  c:\t1\n", "line 3 has a tab after a colon");
+        assertRefused(ConfigFormat.YAML, "a: |\n\tfoo\n", "line 2 is indented with a tab");
     }
 
     @ParameterizedTest
