@@ -16,6 +16,7 @@ import io.quorate.lease.Contender;
 import io.quorate.lock.DistributedLock;
 import io.quorate.lock.DistributedReadWriteLock;
 import io.quorate.lock.DistributedSemaphore;
+import io.quorate.recipe.WatchRefusals;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -176,8 +177,9 @@ final class Actions {
     /** Describes the override of a breaker. It asks the backend, because the page may be behind. */
     private Optional<String> overrideOf(String name) throws InterruptedException {
         try (Watcher<SortedMap<String, BreakerSnapshot>> all = quorate.admin().watchCircuitBreakers()) {
-            BreakerSnapshot breaker =
-                    all.await(quorate.context().operationTimeout()).get(Sections.breakerName(quorate, name));
+            BreakerSnapshot breaker = WatchRefusals.awaitUnlessRefused(
+                            all, quorate.context().operationTimeout())
+                    .get(Sections.breakerName(quorate, name));
             return Optional.ofNullable(breaker)
                     .flatMap(BreakerSnapshot::override)
                     .map(override -> override.mode() + ": " + override.reason());

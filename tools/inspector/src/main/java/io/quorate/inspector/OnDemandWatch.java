@@ -2,8 +2,10 @@ package io.quorate.inspector;
 
 import io.quorate.BackendUnavailableException;
 import io.quorate.Watcher;
+import io.quorate.recipe.WatchRefusals;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -52,17 +54,26 @@ final class OnDemandWatch<T> {
     }
 
     /**
-     * Waits until the backend has answered once.
+     * Waits until the backend has answered once, with the states or with a {@linkplain #refusal refusal}.
      *
      * @throws io.quorate.TimeoutExceededException if that takes too long
      */
     void await() throws InterruptedException {
-        watcher().await(FIRST_ANSWER_TIMEOUT);
+        try {
+            WatchRefusals.awaitUnlessRefused(watcher(), FIRST_ANSWER_TIMEOUT);
+        } catch (BackendUnavailableException refused) {
+            // The section shows the refusal as its problem.
+        }
     }
 
-    /** Returns for how long the states may have been out of date. */
+    /** Returns why the backend refuses the watch, if it does. */
+    synchronized Optional<String> refusal() {
+        return Optional.ofNullable(watcher).flatMap(WatchRefusals::of).map(Throwable::getMessage);
+    }
+
+    /** Returns for how long the states may have been out of date; zero after a refusal, which is an answer. */
     synchronized Duration age() {
-        return watcher == null ? Duration.ZERO : watcher.age();
+        return watcher == null || refusal().isPresent() ? Duration.ZERO : watcher.age();
     }
 
     synchronized void closeIfUnused() {

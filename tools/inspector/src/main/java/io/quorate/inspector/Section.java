@@ -53,7 +53,10 @@ abstract class Section<T> {
 
     /** Returns a problem of the whole section, which belongs to none of its rows. */
     Optional<String> overallProblem() {
-        return Optional.empty();
+        return sources.stream()
+                .flatMap(source -> source.refusal().stream())
+                .findFirst()
+                .map(reason -> "This list is incomplete or out of date: " + reason);
     }
 
     /** Adds the facts that the page shows above the table. */

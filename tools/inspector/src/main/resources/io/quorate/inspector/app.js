@@ -118,6 +118,7 @@ function choose(item) {
 function Table({ here, answer }) {
   const section = SECTIONS[here.section];
   if (answer.rows.length === 0) {
+    if (answer.problem && !here.search) return null;
     return html`<p class="empty">${here.search ? 'No name contains “' + here.search + '”.' : section.empty || 'Nothing is in use here at the moment.'}</p>`;
   }
   const kind = (i) => ((section.optional || []).includes(i) ? 'optional' : '');
@@ -324,6 +325,7 @@ function Page() {
       <div class="title"><div><h1>${title}</h1><p class="soft">${about}</p></div>
         ${urgent && html`<button aria-pressed=${here.sort !== ''} onClick=${() => go({ sort: here.sort ? '' : 'urgent', from: 0 })}>${urgent}</button>`}
       </div>
+      ${answer && answer.problem && html`<p class="alarm">${answer.problem}</p>`}
       ${answer && Summary && html`<${Summary} answer=${answer} />`}
       ${answer ? html`<${Table} here=${here} answer=${answer} />` : !state.failure && html`<p class="empty">Loading …</p>`}
       ${answer && unlisted && here.search && !answer.rows.some((row) => row.name === here.search)

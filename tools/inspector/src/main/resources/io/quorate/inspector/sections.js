@@ -105,8 +105,7 @@ function MemberRow({ row, spark }) {
 
 function Quorum({ answer }) {
   const count = answer.failuresTolerated;
-  if (answer.problem) return html`<p class="alarm">${answer.problem}</p>`;
-  if (count === undefined) return null;
+  if (answer.problem || count === undefined) return null;
   if (count === 0) return html`<p class="note">A single voter survives no failure.</p>`;
   return html`<p class="said">The quorum survives ${plural(count, 'more failure', 'more failures')}.</p>`;
 }

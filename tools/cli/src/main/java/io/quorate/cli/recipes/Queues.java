@@ -6,6 +6,7 @@ import io.quorate.Quorate;
 import io.quorate.Watcher;
 import io.quorate.lease.Contender;
 import io.quorate.lease.QueueView;
+import io.quorate.recipe.WatchRefusals;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -64,10 +65,10 @@ public final class Queues {
                 .toList();
     }
 
-    /** Returns the first state of a watcher, and closes it. */
+    /** Returns the first state of a watcher, and closes it. Fails at once if the backend refuses the watch. */
     public static <T> SortedMap<String, T> read(Watcher<SortedMap<String, T>> watcher) throws InterruptedException {
         try (watcher) {
-            return watcher.await(FIRST_ANSWER_TIMEOUT);
+            return WatchRefusals.awaitUnlessRefused(watcher, FIRST_ANSWER_TIMEOUT);
         }
     }
 }
