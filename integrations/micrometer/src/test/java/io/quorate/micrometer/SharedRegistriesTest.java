@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import io.micrometer.core.instrument.config.MeterFilter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.QuorateListener.EventsDropped;
 import io.quorate.job.JobEvent;
@@ -86,6 +87,25 @@ class SharedRegistriesTest {
         metrics.onEvent(new EventsDropped(3));
 
         assertThat(dropped(registry)).isEqualTo(3);
+    }
+
+    @Test
+    void filterOfACompositeAppliesOnlyIfItIsBound() {
+        for (boolean isBound : List.of(false, true)) {
+            MeterRegistry registry = new SimpleMeterRegistry();
+            CompositeMeterRegistry composite = new CompositeMeterRegistry();
+            composite.config().meterFilter(MeterFilter.denyNameStartsWith("quorate"));
+            QuorateMetrics metrics = new QuorateMetrics(registry);
+            if (isBound) {
+                metrics.bindTo(composite);
+            }
+
+            metrics.onEvent(new EventsDropped(1));
+            composite.add(registry);
+            metrics.onEvent(new EventsDropped(10));
+
+            assertThat(dropped(registry)).isEqualTo(isBound ? 1 : 11);
+        }
     }
 
     private static double dropped(MeterRegistry registry) {
