@@ -19,14 +19,14 @@ final class ApplicationTransaction {
             + SqlFailures.LEASE_ENDED + "'; end $$";
 
     /** Statements on the driver's connection. */
-    interface Work {
-        boolean run(Connection driver) throws SQLException;
+    interface Work<T> {
+        T run(Connection driver) throws SQLException;
     }
 
     private ApplicationTransaction() {}
 
     /** Returns the result of the work. If it throws, the transaction cannot commit, even if the caller ignores that. */
-    static boolean run(Connection connection, Work work) throws SQLException {
+    static <T> T run(Connection connection, Work<T> work) throws SQLException {
         BaseConnection driver = connection.unwrap(BaseConnection.class);
         if (connection.getAutoCommit()) {
             return work.run(driver);
@@ -36,7 +36,7 @@ final class ApplicationTransaction {
                 // A pool must see the transaction begin, or it may lend the connection again without a rollback.
                 execute(connection, "select 1");
             }
-            boolean result = work.run(driver);
+            T result = work.run(driver);
             if (driver.getAutosave() == AutoSave.ALWAYS) {
                 // After a failed copy or fetch, the driver returns to its last savepoint. That must follow the work.
                 execute(driver, "select 1");

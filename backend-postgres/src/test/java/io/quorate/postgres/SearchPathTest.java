@@ -9,6 +9,7 @@ import io.quorate.support.Gate;
 import io.quorate.support.postgres.PostgresServer;
 import java.sql.Connection;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -116,8 +117,13 @@ final class SearchPathTest extends ServerTest {
             execute(connection, "set local role app");
             assertThat(fence.protectIfSameDatabase(connection, lease)).isTrue();
             connection.commit();
+            execute(connection, "set local role app");
+            assertThat(fence.protectIfPossible(connection, List.of(lease), true, false))
+                    .isEqualTo(PostgresFence.Outcome.PROTECTED);
+            connection.commit();
             execute(connection, "set transaction read only");
-            assertThat(PostgresFence.isReadOnly(connection)).isTrue();
+            assertThat(fence.protectIfPossible(connection, List.of(lease), true, false))
+                    .isEqualTo(PostgresFence.Outcome.NO_WRITES);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.quorate.lease;
 
 import io.quorate.ForAuthors;
+import io.quorate.Key;
 import io.quorate.recipe.RecipeContext;
 import java.util.concurrent.CompletableFuture;
 
@@ -14,9 +15,18 @@ public final class KeptLock {
     private final RecipeContext context;
     private final ReentrantLease lease;
 
-    KeptLock(RecipeContext context, ReentrantLease lease) {
+    KeptLock(RecipeContext context, Key queue, ReentrantLease lease) {
         this.context = context;
         this.lease = lease;
+        ThreadHolds.of(context).keep(queue, lease);
+    }
+
+    /**
+     * Hands a lease from {@link WaitQueue#tryHold} over to a transaction of the calling thread, instead of closing it.
+     * The queue must be exclusive, and must {@linkplain WaitQueue#ignoringTransactions ignore transactions}.
+     */
+    public static KeptLock takeOver(RecipeContext context, Key queue, LockLease lease) {
+        return new KeptLock(context, queue, (ReentrantLease) lease);
     }
 
     /** Returns the client of the lock. */

@@ -13,6 +13,7 @@ import io.quorate.lease.CallerTransactions;
 import io.quorate.lease.Lease;
 import io.quorate.testing.junit.Faults;
 import io.quorate.testing.junit.QuorateTest;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -47,7 +48,10 @@ final class QuorateLockProviderTest {
 
     @Test
     void lockIgnoresTheCallersTransaction(Quorate ana, Quorate ben) {
-        CallerTransactions.of(ana.context()).connect(() -> Assertions.fail("asked for the transaction"));
+        CallerTransactions.of(ana.context()).connect((CallerTransactions.Framework) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {CallerTransactions.Framework.class},
+                (proxy, method, arguments) -> Assertions.fail("asked for the transaction")));
 
         lock(ana, HOUR, Duration.ZERO).orElseThrow().unlock();
 

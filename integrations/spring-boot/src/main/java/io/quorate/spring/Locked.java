@@ -66,16 +66,18 @@ import java.lang.annotation.Target;
  * <h2>Calls on {@code this}</h2>
  *
  * <p>Quorate looks for such calls of {@code @Locked} and {@code @LeaderOnly} methods in the class files of the bean's
- * class and its supertypes. It follows helper methods, and lambdas that you pass to a method of the JDK or Spring. It
- * accepts a call that may be protected:
+ * class and its supertypes. It follows helper methods, and lambdas that you pass to a method of the JDK or Spring,
+ * unless that method only stores them, as {@code List.add} does. It accepts a call that may be protected:
  *
  * <ul>
- *   <li>The call goes through the bean's proxy, which you can inject into the bean itself with {@code @Lazy}.
+ *   <li>The call goes through the bean's proxy, which you can inject into the bean itself with {@code @Lazy}. With
+ *       {@code @EnableAspectJAutoProxy(exposeProxy = true)}, {@code AopContext.currentProxy()} also returns the proxy.
  *   <li>The caller has the same annotation, or is a non-public helper of such methods. The call takes no second lock,
  *       even if the two methods name different locks.
  *   <li>The caller uses a lock itself. For {@code @LeaderOnly}, the caller uses a leadership or {@code CurrentLease}.
- *   <li>You pass the call as a lambda to your own code, or it follows a call of your own code and is in a {@code try}
- *       with resources or {@code finally}.
+ *   <li>You pass the call as a lambda to your own code.
+ *   <li>The call follows a call of your own code, and is in a {@code try} whose cleanup may release a lock. Such a
+ *       cleanup closes a resource, runs a {@code Runnable}, or calls your own code, {@code unlock} or {@code release}.
  * </ul>
  *
  * <p>Quorate does not see a call from a nested or anonymous class, or through a variable to which you have assigned

@@ -52,7 +52,8 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
                 "kotlinx.coroutines",
                 "org.aopalliance..",
                 "org.apache.ibatis.session",
-                // Only Hibernate's own model says which entities it caches.
+                // Only Hibernate says whether a commit flushes, and which entities it caches.
+                "org.hibernate",
                 "org.hibernate.engine.spi",
                 "org.hibernate.metamodel.spi",
                 "org.hibernate.persister.entity",

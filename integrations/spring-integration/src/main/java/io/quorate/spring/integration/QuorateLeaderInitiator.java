@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.Quorate;
 import io.quorate.leader.LeaderElection;
 import io.quorate.leader.Leadership;
+import io.quorate.lease.CallerTransactions;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
@@ -142,6 +143,8 @@ public final class QuorateLeaderInitiator implements SmartLifecycle, Application
                 new CountDownLatch(1).await();
             }
         } finally {
+            // These callbacks report the end of the term, so their transactions must commit without it.
+            CallerTransactions.of(quorate.context()).leave(leadership);
             try {
                 candidate.onRevoked(term);
             } finally {

@@ -12,6 +12,7 @@ import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.lease.CallerTransactions;
 import io.quorate.testing.junit.Faults;
 import io.quorate.testing.junit.QuorateTest;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -58,7 +59,10 @@ final class QuorateLockRegistryTest {
 
     @Test
     void lockIgnoresTheCallersTransaction(Quorate ana) {
-        CallerTransactions.of(ana.context()).connect(() -> Assertions.fail("asked for the transaction"));
+        CallerTransactions.of(ana.context()).connect((CallerTransactions.Framework) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {CallerTransactions.Framework.class},
+                (proxy, method, arguments) -> Assertions.fail("asked for the transaction")));
         Lock lock = new QuorateLockRegistry(ana).obtain("orders");
 
         lock.lock();

@@ -26,17 +26,17 @@ final class RollbackOnInterrupt implements MethodInterceptor, Serializable {
 
     private static final long serialVersionUID = 1L;
 
-    private final transient @Nullable Transactions transactions;
+    private final transient @Nullable CommitCheck check;
 
     private final transient @Nullable TransactionAttributeSource attributes;
 
-    private RollbackOnInterrupt(Transactions transactions, @Nullable TransactionAttributeSource attributes) {
+    private RollbackOnInterrupt(CommitCheck check, @Nullable TransactionAttributeSource attributes) {
         this.attributes = attributes;
-        this.transactions = transactions;
+        this.check = check;
     }
 
     /** Adds the advice to a proxy that begins transactions, once. */
-    static void addTo(Advised proxy, Transactions transactions) {
+    static void addTo(Advised proxy, CommitCheck check) {
         List<Advisor> advisors = List.of(proxy.getAdvisors());
         if (proxy.isFrozen() || advisors.stream().anyMatch(each -> each.getAdvice() instanceof RollbackOnInterrupt)) {
             return;
@@ -48,7 +48,7 @@ final class RollbackOnInterrupt implements MethodInterceptor, Serializable {
                         proxy.indexOf(each) + 1,
                         new DefaultPointcutAdvisor(
                                 transactional.getPointcut(),
-                                new RollbackOnInterrupt(transactions, begins.getTransactionAttributeSource())));
+                                new RollbackOnInterrupt(check, begins.getTransactionAttributeSource())));
             }
         }
     }
@@ -58,8 +58,8 @@ final class RollbackOnInterrupt implements MethodInterceptor, Serializable {
         try {
             return call.proceed();
         } catch (InterruptedException e) {
-            if (transactions != null && commitsAfter(call, e)) {
-                transactions.rollBackIfALeaseHasEnded();
+            if (check != null && commitsAfter(call, e)) {
+                check.rollBackIfALeaseHasEnded();
             }
             throw e;
         }

@@ -1,10 +1,10 @@
 /**
  * Ties the transactions of a thread to its leases. Internal.
  *
- * <p>{@code Transactions} is the entry point. It delays a release until the caller's transaction has ended, and checks
- * the leases before each commit, on PostgreSQL with {@code AutomaticFence}. {@code EarlierReads} refuses a snapshot
- * from before the lock, {@code KeptLocks} holds the locks that the application takes inside a transaction, and
- * {@code StaleEntityWarning} names the entities that may be stale.
+ * <p>{@code Transactions} is the entry point, and {@code OpenTransactions} records the transactions of each thread.
+ * {@code KeptLocks} lets them keep the locks that are taken inside them. {@code CommitCheck} refuses a commit after a
+ * lease has ended, on PostgreSQL with {@code AutomaticFence}. {@code EarlierReads} refuses a snapshot from before the
+ * lock, and {@code StaleEntityWarning} names the entities that may be stale.
  */
 @NullMarked
 package io.quorate.spring.internal.transactions;

@@ -97,7 +97,7 @@ final class LockNameTest {
     void plainTextThatLooksLikeAnArgumentIsRefused() {
         for (String before : List.of("", "hotels/", "hotel_", "#{#p1}/")) {
             for (String argument :
-                    List.of("#ordr", "#ordr.id", "#_id", "#root.args[0]", "#p7", "{ordr}", "{ordr.id}")) {
+                    List.of("#ordr", "#ordr.id", "#_id", "#root.args[0]", "#p7", "{ordr}", "{ordr.id}", "{order-id}")) {
                 assertThatThrownBy(() -> parse(before + argument), before + argument)
                         .hasMessageContaining("plain text");
             }

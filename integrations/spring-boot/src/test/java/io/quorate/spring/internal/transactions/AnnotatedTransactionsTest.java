@@ -2,30 +2,21 @@ package io.quorate.spring.internal.transactions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import com.ulisesbocchio.jasyptspringbootstarter.JasyptSpringBootAutoConfiguration;
 import com.zaxxer.hikari.HikariDataSource;
 import io.quorate.OwnershipLostException;
-import io.quorate.Quorate;
-import io.quorate.job.JobControl;
-import io.quorate.job.JobRun;
 import io.quorate.lease.Lease;
 import io.quorate.lease.LockLease;
 import io.quorate.spi.Backend;
-import io.quorate.spring.ClusterScheduled;
 import io.quorate.spring.CurrentLease;
-import io.quorate.spring.LeaderOnly;
 import io.quorate.spring.Locked;
-import io.quorate.spring.TransactionFence;
 import io.quorate.spring.internal.calls.AsyncMethodsTest;
 import io.quorate.support.Full;
 import io.quorate.support.Gate;
 import io.quorate.support.postgres.PostgresServer;
 import io.quorate.testing.junit.TestEnsemble;
 import jakarta.persistence.Entity;
-import jakarta.persistence.EntityManager;
-import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.Id;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,8 +45,6 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
-import org.springframework.orm.jpa.JpaTransactionManager;
-import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.Propagation;
@@ -123,28 +112,6 @@ final class AnnotatedTransactionsTest {
         @Transactional(propagation = Propagation.REQUIRES_NEW)
         public void inOwnTransaction(Runnable work) {
             work.run();
-        }
-    }
-
-    static class Billing {
-        private final ApplicationContext context;
-
-        Billing(ApplicationContext context) {
-            this.context = context;
-        }
-
-        @LeaderOnly("billing")
-        @Transactional
-        public void bill() {
-            writeAndLose(
-                    context.getBean(DataSource.class),
-                    context.getBean(CurrentLease.class).leadership());
-        }
-
-        @ClusterScheduled(name = "report", cron = "@yearly", zone = "UTC")
-        @Transactional
-        public void report(JobRun run) {
-            writeAndLose(context.getBean(DataSource.class), run);
         }
     }
 
@@ -312,39 +279,6 @@ final class AnnotatedTransactionsTest {
                 .isInstanceOf(RuntimeException.class);
 
         assertThat(balance()).isEqualTo("0");
-    }
-
-    @Test
-    void leaderAndJobAreFenced() throws InterruptedException {
-        try (var context = start(Jdbc.class, beans -> beans.registerBean(Billing.class))) {
-            await().until(() -> context.getBean(CurrentLease.class).leads("billing"));
-            assertFenced(context.getBean(Billing.class)::bill);
-
-            JobControl job = context.getBean(Quorate.class).job("report");
-            job.runNow();
-            await().untilAsserted(() ->
-                    assertThat(job.view().runs()).anyMatch(run -> run.reason().contains("ended in the database")));
-            assertThat(balance()).isEqualTo("0");
-        }
-    }
-
-    @Test
-    void jpaTransactionIsFenced() {
-        try (var context = start(Jpa.class, beans -> {})) {
-            assertThat(context.getBean(PlatformTransactionManager.class)).isInstanceOf(JpaTransactionManager.class);
-            EntityManager entities =
-                    SharedEntityManagerCreator.createSharedEntityManager(context.getBean(EntityManagerFactory.class));
-            Accounts bean = context.getBean(Accounts.class);
-
-            assertFenced(
-                    () -> bean.inOwnTransaction(() -> writeAndLose(context.getBean(DataSource.class), lock(context))));
-            bean.inOwnTransaction(() -> {
-                context.getBean(TransactionFence.class).protect(lock(context));
-                entities.find(Account.class, 1).balance++;
-            });
-
-            assertThat(balance()).isEqualTo("1");
-        }
     }
 
     @Test

@@ -26,6 +26,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
@@ -120,13 +121,10 @@ final class InterruptedTransactionsTest {
         List<Arguments> cells = new ArrayList<>();
         for (Task task : Task.values()) {
             for (Call call : Call.values()) {
-                // No lease protects a plain transaction under run().
-                if (task != Task.LOCK_RUN || call != Call.TRANSACTIONAL) {
-                    cells.add(Arguments.of(task, call, false));
-                    // The client chooses the thread of a job.
-                    if (task != Task.CLUSTER_SCHEDULED && Runtime.version().feature() >= 21) {
-                        cells.add(Arguments.of(task, call, true));
-                    }
+                cells.add(Arguments.of(task, call, false));
+                // The client chooses the thread of a job.
+                if (task != Task.CLUSTER_SCHEDULED && Runtime.version().feature() >= 21) {
+                    cells.add(Arguments.of(task, call, true));
                 }
             }
         }
@@ -138,15 +136,15 @@ final class InterruptedTransactionsTest {
     void transactionRollsBackAndKeepsTheInterrupt(Task task, Call call, boolean isVirtual) throws Exception {
         start(task, isVirtual, lease -> {
             Throwable failure = catchThrowable(() -> write(call, lease));
-            outcome.complete(new Outcome(failure, Thread.interrupted()));
+            // If the inner lock has reported its loss first, the task's own interrupt is still on its way.
+            Throwable interrupt = catchThrowable(() -> new CountDownLatch(1).await(10, TimeUnit.SECONDS));
+            outcome.complete(new Outcome(failure, interrupt instanceof InterruptedException));
         });
         assertThat(connection).succeedsWithin(LIMIT);
 
         endSessionAndAwaitOutcome();
 
-        // The starter knows only the leases of annotated methods. An explicit fence refuses the commit instead.
-        boolean hasOnlyAFence = task == Task.LOCK_RUN && call == Call.FENCED_TRANSACTIONAL;
-        boolean reportsLoss = hasOnlyAFence || call == Call.LOCKED_TRANSACTIONAL;
+        boolean reportsLoss = call == Call.LOCKED_TRANSACTIONAL;
         assertThat(outcome.join().failure())
                 .isInstanceOf(reportsLoss ? OwnershipLostException.class : InterruptedException.class);
         assertThat(outcome.join().isInterrupted()).as("the task is interrupted").isTrue();

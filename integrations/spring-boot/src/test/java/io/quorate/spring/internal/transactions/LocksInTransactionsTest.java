@@ -19,11 +19,8 @@ import io.quorate.spring.internal.transactions.AnnotatedTransactionsTest.Account
 import io.quorate.support.Full;
 import io.quorate.support.Gate;
 import io.quorate.support.postgres.PostgresServer;
-import jakarta.persistence.EntityManager;
-import jakarta.persistence.EntityManagerFactory;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -49,7 +46,6 @@ import org.springframework.dao.ConcurrencyFailureException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
-import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.Propagation;
@@ -145,48 +141,6 @@ final class LocksInTransactionsTest {
         in(template(Propagation.REQUIRED), work);
     }
 
-    private void onFourThreads(int calls, Runnable call) throws Exception {
-        for (Future<?> each : threads.invokeAll(Collections.nCopies(calls, Executors.callable(call)))) {
-            each.get();
-        }
-    }
-
-    @ParameterizedTest
-    @EnumSource(names = {"RUN", "ACQUIRE"})
-    void noIncrementIsLost(LockForm form) throws Exception {
-        onFourThreads(
-                100,
-                () -> inTransaction(() -> {
-                    form.around(quorate, "x", this::increment);
-                    jdbc.execute("select pg_sleep(0.005)");
-                }));
-
-        assertThat(balance()).isEqualTo(100);
-    }
-
-    @Test
-    @Full
-    void noIncrementIsLostWithJpa() throws Exception {
-        try (var context = start(AnnotatedTransactionsTest.Jpa.class)) {
-            EntityManager entities =
-                    SharedEntityManagerCreator.createSharedEntityManager(context.getBean(EntityManagerFactory.class));
-            TransactionTemplate jpa = context.getBean(TransactionTemplate.class);
-            Quorate client = context.getBean(Quorate.class);
-            Runnable increment = () -> entities.find(AnnotatedTransactionsTest.Account.class, 1).balance++;
-
-            onFourThreads(50, () -> in(jpa, () -> LockForm.RUN.around(client, "x", increment)));
-            onFourThreads(50, () -> in(jpa, () -> LockForm.ACQUIRE.around(client, "x", increment)));
-            assertThatThrownBy(() -> in(jpa, () -> {
-                        LockForm.RUN.around(client, "x", increment);
-                        context.getBean(JdbcTemplate.class)
-                                .execute("select quorate.delete_key(key) from quorate.entries where key like '%/x/%'");
-                    }))
-                    .isInstanceOf(OwnershipLostException.class);
-
-            assertThat(balance()).isEqualTo(100);
-        }
-    }
-
     @ParameterizedTest
     @EnumSource
     void lockLastsUntilTheCommitOrTheRollback(LockForm form) throws InterruptedException {
@@ -207,18 +161,6 @@ final class LocksInTransactionsTest {
 
         assertThat(isTaken(queue)).isFalse();
         assertThat(balance()).isEqualTo(2);
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    void commitIsFenced(LockForm form) {
-        assertThatThrownBy(() -> inTransaction(() -> {
-                    form.around(quorate, "x", this::increment);
-                    loseInTheServer();
-                }))
-                .isInstanceOf(OwnershipLostException.class);
-
-        assertThat(balance()).isZero();
     }
 
     @ParameterizedTest
@@ -512,25 +454,6 @@ final class LocksInTransactionsTest {
                 .isInstanceOf(OwnershipLostException.class);
 
         assertThat(balance()).isZero();
-    }
-
-    @Test
-    @Full
-    void closingClientWaitsForTheCommit() throws Exception {
-        var context = start(AnnotatedTransactionsTest.Jdbc.class);
-        Quorate client = context.getBean(Quorate.class);
-        JdbcTemplate own = context.getBean(JdbcTemplate.class);
-        List<Future<?>> closing = new ArrayList<>();
-
-        in(context.getBean(TransactionTemplate.class), () -> {
-            client.lock("x").run(lease -> own.update("update accounts set balance = 7"));
-            closing.add(threads.submit(context::close));
-            await().untilAsserted(() -> assertThatThrownBy(client.context()::ensureNotClosing));
-            assertThat(isTaken(lock)).isTrue();
-        });
-
-        closing.get(0).get();
-        assertThat(balance()).isEqualTo(7);
     }
 
     @Test

@@ -3,6 +3,8 @@ package io.quorate.spring.internal.transactions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.Quorate;
+import io.quorate.lock.DistributedSemaphore;
 import io.quorate.spring.internal.client.StartException;
 import io.quorate.spring.internal.transactions.JpaDifferentialTest.Control;
 import io.quorate.spring.internal.transactions.JpaDifferentialTest.Locks;
@@ -11,12 +13,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.context.annotation.Bean;
 import org.springframework.orm.jpa.support.OpenEntityManagerInViewInterceptor;
+import org.springframework.transaction.annotation.Transactional;
 
 /** When stale entities fail the startup. The clinic sample tests the second-level cache. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -46,6 +51,59 @@ final class StaleEntityWarningTest {
         @Override
         public int getPhase() {
             return 0;
+        }
+    }
+
+    /** Looks the client up late, so the startup does not see its lock. */
+    static class Hidden {
+        private final ObjectProvider<Quorate> client;
+        private int runs;
+
+        Hidden(ObjectProvider<Quorate> client) {
+            this.client = client;
+        }
+
+        @Transactional
+        public void inTransaction() throws Exception {
+            withoutJpa();
+        }
+
+        public void withoutJpa() throws Exception {
+            client.getObject().lock("a").run(lease -> runs++);
+        }
+
+        public int runs() {
+            return runs;
+        }
+    }
+
+    static class Running {
+        private final Quorate quorate;
+
+        Running(Quorate quorate) {
+            this.quorate = quorate;
+        }
+
+        @Transactional
+        public void book() throws Exception {
+            quorate.lock("a").run(lease -> {});
+        }
+    }
+
+    static class WithoutLock {
+        private final Quorate quorate;
+
+        WithoutLock(Quorate quorate) {
+            this.quorate = quorate;
+        }
+
+        @Bean
+        DistributedSemaphore permits(Quorate client) {
+            return client.semaphore("a", 2);
+        }
+
+        public Object counter() {
+            return quorate.atomicLong("a");
         }
     }
 
@@ -97,5 +155,57 @@ final class StaleEntityWarningTest {
                 .run("--quorate.warn-of-stale-entities=true")
                 .close();
         assertThat(log).containsOnlyOnce(PROBLEM).contains(ENTITIES, "spring.jpa.open-in-view=false");
+    }
+
+    @Test
+    void lockInCodeFailsTheStartup() {
+        SpringApplicationBuilder application =
+                application(Running.class, OpenEntityManagerInViewInterceptor.class, Listener.class);
+
+        assertThatThrownBy(() -> application.run().close())
+                .rootCause()
+                .isInstanceOf(StartException.class)
+                .hasMessageContainingAll(PROBLEM, "lock.run", ENTITIES);
+    }
+
+    @Test
+    void unseenLockIsRefusedOnlyOnAThreadWithJpa() throws Exception {
+        try (var context = application(Hidden.class, WithoutLock.class, OpenEntityManagerInViewInterceptor.class)
+                .run()) {
+            Hidden bean = context.getBean(Hidden.class);
+            for (int round = 0; round < 2; round++) {
+                assertThatThrownBy(bean::inTransaction).hasMessageContainingAll(PROBLEM, ENTITIES);
+                assertThat(bean.runs()).isEqualTo(round);
+                bean.withoutJpa();
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void unseenLockWarnsAtMostOnceWithTheProperty(boolean warns, CapturedOutput log) throws Exception {
+        try (var context = application(Hidden.class, OpenEntityManagerInViewInterceptor.class)
+                .run("--quorate.warn-of-stale-entities=" + warns)) {
+            Hidden bean = context.getBean(Hidden.class);
+            bean.withoutJpa();
+            assertThat(log).doesNotContain(PROBLEM);
+
+            bean.inTransaction();
+            bean.inTransaction();
+
+            assertThat(log.getAll().lines().filter(line -> line.contains(PROBLEM)))
+                    .hasSize(warns ? 1 : 0);
+        }
+    }
+
+    @Test
+    void unseenLockRunsWithoutOpenInView() throws Exception {
+        try (var context = application(Hidden.class).run()) {
+            Hidden bean = context.getBean(Hidden.class);
+            bean.inTransaction();
+            bean.inTransaction();
+
+            assertThat(bean.runs()).isEqualTo(2);
+        }
     }
 }

@@ -19,8 +19,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -161,18 +164,29 @@ final class TenantsTest {
     }
 
     @Test
-    void loginWithoutRightsFailsAndNamesTheGrants() {
+    @ExtendWith(OutputCaptureExtension.class)
+    void loginWithoutRightsIsCheckedByTheClientUntilItGetsThem(CapturedOutput log) {
         Routing.TENANT.set("ben");
-        Runnable write = () -> accounts.inOwnTransaction(() -> jdbc.execute("insert into ben.notes default values"));
+        TransactionTemplate transaction = new TransactionTemplate((PlatformTransactionManager)
+                APPLICATION.getBeanFactory().initializeBean(new DataSourceTransactionManager(ROUTING), "third"));
+        Consumer<Runnable> write = then -> accounts.locked(() -> transaction.executeWithoutResult(status -> {
+            jdbc.execute("insert into ben.notes default values");
+            then.run();
+        }));
         String grants =
                 "GRANT USAGE ON SCHEMA \"quorate\" TO <role>; GRANT EXECUTE ON FUNCTION \"quorate\".protect TO <role>";
-        assertThatThrownBy(write::run)
-                .hasMessageContaining(grants)
-                .rootCause()
+
+        write.accept(() -> {});
+        assertLost(() -> write.accept(() -> lease().close()));
+        assertThat(log).containsOnlyOnce(grants);
+        assertThatThrownBy(() -> accounts.inOwnTransaction(
+                        () -> APPLICATION.getBean(TransactionFence.class).protect(lease())))
                 .hasMessageContainingAll(grants, "read-only");
+
         SERVER.query(grants.replace("<role>", "ben"));
         try {
-            write.run();
+            assertLost(() -> write.accept(() ->
+                    SERVER.query("select quorate.delete_key('" + lease().guard().key() + "')")));
         } finally {
             SERVER.query("revoke usage on schema quorate from ben");
         }

@@ -1,0 +1,247 @@
+package io.quorate.spring.programs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.quorate.LockBusyException;
+import io.quorate.Quorate;
+import io.quorate.spring.programs.Program.End;
+import io.quorate.support.Full;
+import io.quorate.support.Gate;
+import io.quorate.support.postgres.PostgresServer;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ForkJoinTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/**
+ * Runs each {@link Program}, and checks four promises: no update is lost, no stale commit succeeds, no wait is endless,
+ * and no lock or record stays behind. Without a fault, a program also ends as it does with a {@link ReentrantLock}.
+ */
+@Gate
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class GeneratedProgramsTest {
+
+    private final PostgresServer server = PostgresServer.start();
+    private final Database first = new Database(server.jdbcUrl());
+    private final Database second = secondDatabase();
+    private final Quorate rival = Quorate.open(server.uri());
+    private final Instance withoutQuorate = new Instance(first, second);
+    private final Map<List<?>, String> controls = new HashMap<>();
+
+    private Instance shared = start(LeaseForm.RUN, 0);
+    private int rows;
+
+    GeneratedProgramsTest() throws InterruptedException {}
+
+    private Database secondDatabase() {
+        server.administer("create database archive owner " + PostgresServer.USER);
+        return new Database(server.jdbcUrl().replace("/" + PostgresServer.DATABASE, "/archive"));
+    }
+
+    @AfterAll
+    void stop() {
+        shared.close();
+        rival.close();
+        first.close();
+        second.close();
+        server.close();
+    }
+
+    /** The intended differences. The guide to the annotations has the same list. */
+    private static boolean isProtected(Program program, int database) {
+        // No transaction keeps a read lock, a semaphore or a lock of Spring Integration.
+        boolean endsBeforeTheCommit = !program.form().isKeptByTransactions() && program.joins();
+        // In another database, only the client checks the leases of the thread.
+        boolean isNotFenced = database == 1
+                && (program.end() == End.LOSS_DURING_COMMIT || program.form().belongsToNoThread());
+        return !endsBeforeTheCommit && !isNotFenced;
+    }
+
+    @Test
+    void eachPairOfValuesKeepsThePromises() {
+        assertKeepThePromises(Program.eachPair(1));
+    }
+
+    /** These need three or more values to meet, and each has failed once. */
+    @Test
+    void knownHardProgramsKeepThePromises() {
+        List<String> hard = List.of(
+                "(LOCKED|RUN|ACQUIRE) AFTER_COMMIT JDBC REQUIRED .*",
+                "(LOCKED|RUN) INSIDE BROKER_INSIDE REQUIRED .*",
+                "(LOCKED|RUN) INSIDE (JDBC|TWO_DATABASES) REQUIRED TIMEOUT_IN_CALLBACK",
+                "(LOCKED|RUN) AROUND TWO_DATABASES REQUIRED LOSS_BEFORE_COMMIT",
+                "(RUN|ACQUIRE) (AROUND|INSIDE) (JDBC|JPA) REQUIRES_NEW CAUGHT_SQL_ERROR");
+        assertKeepThePromises(Program.all().stream()
+                .filter(each -> hard.stream().anyMatch(each.toString()::matches))
+                .toList());
+    }
+
+    @Full
+    @ParameterizedTest
+    @EnumSource
+    void eachCombinationKeepsThePromises(LeaseForm form) {
+        assertKeepThePromises(
+                Program.all().stream().filter(each -> each.form() == form).toList());
+    }
+
+    /** All programs run at once, because each that throws waits for the session timeout plus 5 seconds. */
+    @Test
+    void waitForTheLockOfAWaitingTransactionEnds() {
+        try (Instance instance = new Instance(first, second)
+                .started(server.uri(), application -> application.with("quorate.session-timeout", "4s"))) {
+            Map<LeaseForm, CompletableFuture<Throwable>> failures = new EnumMap<>(LeaseForm.class);
+            Stream.of(LeaseForm.values())
+                    .filter(LeaseForm::isLock)
+                    .forEach(form -> failures.put(
+                            form, Conditions.start(() -> catchThrowable(() -> waitForOtherThread(instance, form)))));
+            CompletableFuture<Boolean> behindBatch = waiterBehindABatch(instance);
+
+            failures.forEach((form, failure) -> {
+                var ending = assertThat(failure).as(form.name()).succeedsWithin(Conditions.LIMIT);
+                if (form.isKeptByTransactions()) {
+                    ending.asString().contains(LockBusyException.class.getName(), "NOT_SUPPORTED");
+                } else {
+                    ending.isNull();
+                }
+            });
+            assertThat(behindBatch).succeedsWithin(Conditions.LIMIT);
+        }
+    }
+
+    /** A parallel stream waits as a ForkJoinTask does, and the caller of an {@code @Async} method as a future does. */
+    private static void waitForOtherThread(Instance instance, LeaseForm form) {
+        LeaseForm endless = form == LeaseForm.LOCKED || form.name().startsWith("TRY") ? LeaseForm.RUN : form;
+        Runnable other = () -> endless.around(instance.application, form.name(), (ticket, lease) -> {});
+        new TransactionTemplate(form.belongsToNoThread() ? instance.jpa : instance.jdbc)
+                .executeWithoutResult(status -> {
+                    form.around(instance.application, form.name(), (ticket, lease) -> {});
+                    if (!form.name().endsWith("RUN")) {
+                        Conditions.elsewhere(Executors.callable(other));
+                    } else {
+                        ForkJoinPool pool = new ForkJoinPool(1);
+                        CountDownLatch hasBegun = new CountDownLatch(1);
+                        ForkJoinTask<?> task = pool.submit(() -> {
+                            hasBegun.countDown();
+                            other.run();
+                        });
+                        pool.shutdown();
+                        Conditions.await(() -> hasBegun.getCount() == 0);
+                        task.join();
+                    }
+                });
+    }
+
+    private CompletableFuture<Boolean> waiterBehindABatch(Instance instance) {
+        CompletableFuture<Boolean> isKept = new CompletableFuture<>();
+        var batch = Conditions.start(() -> new TransactionTemplate(instance.jdbc).execute(status -> {
+            LeaseForm.RUN.around(instance.application, "batch", (ticket, lease) -> {});
+            isKept.complete(true);
+            first.jdbc.execute("select pg_sleep(12)");
+            return true;
+        }));
+        isKept.join();
+        return Conditions.start(() -> instance.quorate().lock("batch").call(lease -> true))
+                .thenCombine(batch, Boolean::logicalAnd);
+    }
+
+    private void assertKeepThePromises(List<Program> programs) {
+        List<String> failures = new ArrayList<>();
+        for (Program program : programs) {
+            int row = newRow();
+            boolean needsOwn = program.form() == LeaseForm.LEADER_ONLY
+                    || program.form() == LeaseForm.CLUSTER_SCHEDULED
+                    || program.end() == End.SHUTDOWN;
+            Instance instance = needsOwn ? start(program.form(), row) : shared;
+            try {
+                // A new thread, so that a fault of one program does not fail the next one.
+                Conditions.start(() -> check(program, instance, row))
+                        .get(2 * Conditions.LIMIT.toSeconds(), TimeUnit.SECONDS);
+            } catch (ExecutionException | TimeoutException | InterruptedException e) {
+                failures.add(program + ": " + e.toString().replaceAll("\\s+", " "));
+            } finally {
+                if (needsOwn) {
+                    instance.close();
+                }
+            }
+        }
+        assertThat(failures)
+                .withFailMessage(
+                        "%d of %d programs fail:%n%s", failures.size(), programs.size(), String.join("\n", failures))
+                .isEmpty();
+    }
+
+    private Instance start(LeaseForm form, int row) {
+        Instance started = new Instance(first, second).started(server.uri(), application -> {
+            if (form == LeaseForm.LEADER_ONLY) {
+                application.registerBean(LeaseForm.LeaderBean.class);
+            } else if (form == LeaseForm.CLUSTER_SCHEDULED) {
+                application.with("job", "lease" + row).registerBean(LeaseForm.JobBean.class);
+            }
+        });
+        Conditions.await(() ->
+                form != LeaseForm.LEADER_ONLY || started.application.current().leads("leader"));
+        return started;
+    }
+
+    private int newRow() {
+        first.insert(++rows);
+        second.insert(rows);
+        return rows;
+    }
+
+    private boolean check(Program program, Instance instance, int row) throws InterruptedException {
+        LeasedRun run = new LeasedRun(program, instance, rival, row);
+        String ending = run.run();
+        List<Integer> amounts = run.amounts();
+        for (int database = 0; database < 2; database++) {
+            if (isProtected(program, database)) {
+                assertThat(amounts.get(database))
+                        .as("the amount in database %d, against the one that the next holder has read", database + 1)
+                        .isEqualTo(run.readByNextHolder().get(database));
+            }
+        }
+        if (!program.end().isFault()) {
+            assertThat(ending + amounts)
+                    .as("the result, against a ReentrantLock")
+                    .isEqualTo(control(program));
+        }
+        run.assertNothingStaysBehind();
+        return true;
+    }
+
+    private String control(Program program) {
+        return controls.computeIfAbsent(
+                List.of(program.place(), program.managers(), program.work(), program.end()), same -> {
+                    int row = newRow();
+                    ReentrantLock lock = new ReentrantLock();
+                    String ending = new Script(program, withoutQuorate, row, code -> {
+                                lock.lock();
+                                try {
+                                    code.run();
+                                } finally {
+                                    lock.unlock();
+                                }
+                            })
+                            .run();
+                    return ending + List.of(first.amount(row), second.amount(row));
+                });
+    }
+}
