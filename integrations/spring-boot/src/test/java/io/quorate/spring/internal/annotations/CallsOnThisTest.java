@@ -23,17 +23,25 @@ import java.lang.annotation.RetentionPolicy;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.MDC;
+import org.springframework.aop.config.AopConfigUtils;
+import org.springframework.aop.framework.AopContext;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.core.OverridingClassLoader;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.RowCallbackHandler;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** The startup refuses a call on {@code this} that has no lock, and no other call. */
@@ -213,6 +221,71 @@ final class CallsOnThisTest {
         public void save(String value) {}
     }
 
+    @Refused("InPredicate.remind Billing.bill")
+    static class InPredicate extends Billing {
+        public boolean remind(List<String> customers) {
+            return customers.stream().allMatch(customer -> {
+                bill(customer);
+                return true;
+            });
+        }
+    }
+
+    @Refused("InCompute.remind Billing.bill")
+    static class InCompute extends Billing {
+        public void remind(Map<String, Integer> reminders) {
+            reminders.compute("ana", (customer, count) -> {
+                bill(customer);
+                return 1;
+            });
+        }
+    }
+
+    @Refused("InThread.remind Billing.bill")
+    static class InThread extends Billing {
+        public void remind() {
+            new Thread(() -> bill("ana")).start();
+        }
+    }
+
+    @Refused("OnCompletion.remind Billing.bill")
+    static class OnCompletion extends Billing {
+        public CompletableFuture<String> remind(CompletableFuture<String> lookup) {
+            return lookup.whenComplete((customer, failure) -> bill(customer));
+        }
+    }
+
+    @Refused("ForEachRow.remind Billing.bill")
+    static class ForEachRow extends Billing {
+        public void remind(JdbcTemplate jdbc) {
+            jdbc.query("select name from customers", (RowCallbackHandler) row -> bill(row.getString(1)));
+        }
+    }
+
+    @Refused("BeforeLogCleanup.remind Billing.bill")
+    static class BeforeLogCleanup extends Billing {
+        public void remind(Store store) {
+            store.save("ana");
+            try {
+                bill("ana");
+            } finally {
+                MDC.clear();
+            }
+        }
+    }
+
+    @Refused("CatchingAll.remind Billing.bill")
+    static class CatchingAll extends Billing {
+        public void remind(Store store) {
+            store.save("ana");
+            try {
+                bill("ana");
+            } catch (Throwable failure) {
+                throw new IllegalStateException(failure);
+            }
+        }
+    }
+
     // ---- not refused
 
     @Starts
@@ -297,6 +370,71 @@ final class CallsOnThisTest {
         public Supplier<Runnable> forLater(Map<String, Consumer<String>> handlers) {
             handlers.put("bill", this::bill);
             return () -> () -> bill("ana");
+        }
+    }
+
+    /** The application's own code may release a lock in the cleanup. */
+    @Starts
+    static class BeforeOwnCleanup extends Billing {
+        public void withHelpers(Store locks) {
+            locks.save("taken");
+            try {
+                bill("ana");
+            } finally {
+                MDC.clear();
+                locks.save("free");
+            }
+        }
+
+        public void withCallback(Store locks, Runnable unlock) {
+            locks.save("taken");
+            try {
+                try {
+                    bill("ana");
+                } finally {
+                    MDC.clear();
+                }
+            } finally {
+                unlock.run();
+            }
+        }
+
+        public void afterCaughtFailure(Store locks) {
+            try {
+                locks.save("waiting");
+            } catch (Throwable failure) {
+                MDC.put("failure", failure.toString());
+            }
+            locks.save("taken");
+            try {
+                bill("ana");
+            } finally {
+                locks.save("free");
+            }
+        }
+    }
+
+    /** The application's own code may run a stored lambda under a lock. */
+    @Starts
+    static class StoredLambdas extends Billing {
+        public List<Object> handlers(List<Consumer<String>> handlers) {
+            handlers.add(this::bill);
+            return List.of(
+                    List.<Consumer<String>>of(this::bill),
+                    Map.<String, Consumer<String>>entry("bill", this::bill),
+                    Optional.<Consumer<String>>of(this::bill));
+        }
+    }
+
+    @Starts
+    static class ThroughCurrentProxy {
+        public LockLease remind() {
+            return ((ThroughCurrentProxy) AopContext.currentProxy()).bill(null);
+        }
+
+        @Locked("a")
+        public LockLease bill(@Nullable LockLease lease) {
+            return requireNonNull(lease);
         }
     }
 
@@ -408,6 +546,28 @@ final class CallsOnThisTest {
     void callThatMayHaveALockStarts(Class<?> bean) {
         try (BareApplication application = new BareApplication(bean)) {
             assertThat(application.started().isRunning()).isTrue();
+        }
+    }
+
+    @Test
+    void callThroughTheExposedProxyTakesTheLock() {
+        try (BareApplication application = new BareApplication(ThroughCurrentProxy.class)) {
+            // As @EnableAspectJAutoProxy(exposeProxy = true) does.
+            AopConfigUtils.registerAutoProxyCreatorIfNecessary(application);
+            AopConfigUtils.forceAutoProxyCreatorToExposeProxy(application);
+
+            assertThat(application.started().getBean(ThroughCurrentProxy.class).remind())
+                    .isNotNull();
+        }
+    }
+
+    @Test
+    void proxyIsNotExposedByDefault() {
+        try (BareApplication application = new BareApplication(ThroughCurrentProxy.class)) {
+            AopConfigUtils.registerAutoProxyCreatorIfNecessary(application);
+
+            assertThatThrownBy(application.started().getBean(ThroughCurrentProxy.class)::remind)
+                    .hasMessageContaining("exposeProxy");
         }
     }
 
