@@ -88,9 +88,9 @@ import java.lang.annotation.Target;
  *
  * <h2>Interrupts and transactions</h2>
  *
- * <p>If the lease of an annotated method has ended and a transaction throws {@code InterruptedException}, Spring rolls
- * back. The caller gets that exception, and Quorate sets the thread's interrupt flag again. A {@code @Locked} method
- * whose own lock is lost throws {@code OwnershipLostException} instead. The repeated interrupt has three limits:
+ * <p>If a lease that the thread runs under has ended and a transaction throws {@code InterruptedException}, Spring
+ * rolls back. The caller gets that exception, and Quorate sets the thread's interrupt flag again. A {@code @Locked}
+ * method whose own lock is lost throws {@code OwnershipLostException} instead. The repeated interrupt has three limits:
  *
  * <ul>
  *   <li>If an item of a batch saves something in its {@code finally} block, Quorate refuses that second transaction.
@@ -104,8 +104,8 @@ import java.lang.annotation.Target;
  *       the pool replaces the connection.
  * </ul>
  *
- * <p>If you acquired the lease without an annotation, your {@code TransactionFence} refuses the commit with an
- * {@code OwnershipLostException}. The fence repeats the interrupt only if it is a bean.
+ * <p>If the lease belongs to no thread, as one from {@code acquire}, your {@code TransactionFence} refuses the commit
+ * with an {@code OwnershipLostException}. The fence repeats the interrupt only if it is a bean.
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)

@@ -299,10 +299,6 @@ final class InterruptTableTest {
                 // This order catches its InterruptedException, so the batch would not stop without Quorate either.
                 return ORDERS;
             }
-            if (call == Call.LOCK_RUN && end == End.EXPIRY && task != Task.CLUSTER_SCHEDULED) {
-                // Each of the two interrupts comes from its own callback, and the inner lock's may run first.
-                return 2;
-            }
             // A socket does not notice the interrupt, and unlock() reports its own loss. The next order then gets it.
             // In an outage, the interrupt comes before the loss, so the lease can end just as Spring commits.
             return wait == Wait.SOCKET || call == Call.JAVA_LOCK || end == End.OUTAGE ? 2 : 1;
@@ -311,11 +307,18 @@ final class InterruptTableTest {
         private void batch(Lease held) throws InterruptedException {
             lease.complete(held);
             thread.complete(Thread.currentThread());
+            // This callback runs after the one that interrupts the task.
+            CompletableFuture<Lease.LossCause> wasInterrupted = new CompletableFuture<>();
+            held.onLost(wasInterrupted::complete);
             for (int order = 0; order < ORDERS; order++) {
                 try {
                     inCall("orders/" + task, this::processOrder);
                 } catch (RuntimeException e) {
                     // An application would log this, and continue.
+                    if (end == End.EXPIRY) {
+                        // An inner lock has its own callback, which may have reported the loss first.
+                        wasInterrupted.join();
+                    }
                 }
             }
             testEnd.await();
