@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,7 +26,7 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.tukaani.xz.XZInputStream;
 
-/** Finds and runs the programs of PostgreSQL. They refuse to run as root, so root runs them as the user "nobody". */
+/** Finds and runs the servers' programs. They refuse to run as root, so root runs them as the user "nobody". */
 final class Programs {
 
     /** Names the directory with the programs. The value {@code bundled} selects the fallback. */
@@ -195,10 +196,15 @@ final class Programs {
 
     /** Waits until a process accepts connections. */
     static void awaitConnection(Process process, DataSource source, Path log) {
+        awaitConnection(process, source::getConnection, log);
+    }
+
+    /** Waits until a process accepts connections. */
+    static void awaitConnection(Process process, Connector connector, Path log) {
         long beganNanos = System.nanoTime();
         while (true) {
             try {
-                source.getConnection().close();
+                connector.connect().close();
                 return;
             } catch (SQLException e) {
                 if (!process.isAlive() || System.nanoTime() - beganNanos > TimeUnit.MINUTES.toNanos(1)) {
@@ -208,5 +214,10 @@ final class Programs {
                 RealTime.sleep(Duration.ofMillis(20), "polls the server");
             }
         }
+    }
+
+    /** Opens a connection to a server. */
+    interface Connector {
+        Connection connect() throws SQLException;
     }
 }

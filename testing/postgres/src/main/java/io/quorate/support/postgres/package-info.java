@@ -1,4 +1,4 @@
-/** Real PostgreSQL servers and poolers for tests and benchmarks. */
+/** Real database servers and poolers for tests and benchmarks. */
 @NullMarked
 package io.quorate.support.postgres;
 
