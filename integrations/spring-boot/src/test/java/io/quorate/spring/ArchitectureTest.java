@@ -57,6 +57,10 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
                 "org.hibernate.engine.spi",
                 "org.hibernate.metamodel.spi",
                 "org.hibernate.persister.entity",
+                // The fence must know whether a session has its connection, and whether a transaction has begun.
+                "org.hibernate.engine.jdbc.spi",
+                "org.hibernate.resource.jdbc.spi",
+                "org.postgresql.core",
                 "org.mybatis.spring",
                 "org.jspecify.annotations",
                 "org.slf4j",

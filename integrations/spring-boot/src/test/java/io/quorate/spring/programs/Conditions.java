@@ -6,13 +6,13 @@ import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
 
 /** Waits for a condition on a thread that a lost lease may interrupt at any time. */
-final class Conditions {
+public final class Conditions {
 
-    static final Duration LIMIT = Duration.ofSeconds(30);
+    public static final Duration LIMIT = Duration.ofSeconds(30);
 
     private Conditions() {}
 
-    static void await(Callable<Boolean> condition) {
+    public static void await(Callable<Boolean> condition) {
         elsewhere(() -> {
             Awaitility.await()
                     .dontCatchUncaughtExceptions()
@@ -26,11 +26,11 @@ final class Conditions {
     }
 
     /** Runs a step of the test on a thread without transactions, leases or interrupts. */
-    static <T> T elsewhere(Callable<T> step) {
+    public static <T> T elsewhere(Callable<T> step) {
         return start(step).join();
     }
 
-    static <T> CompletableFuture<T> start(Callable<T> step) {
+    public static <T> CompletableFuture<T> start(Callable<T> step) {
         var result = new CompletableFuture<T>();
         Thread thread = new Thread(() -> {
             try {

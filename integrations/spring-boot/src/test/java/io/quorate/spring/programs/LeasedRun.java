@@ -11,9 +11,11 @@ import io.quorate.lease.Lease;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Session;
 import io.quorate.spring.TransactionFence;
+import io.quorate.spring.internal.fence.NextHolder;
 import io.quorate.spring.programs.Program.End;
 import io.quorate.spring.programs.Program.Work;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.TransactionExecution;
@@ -24,9 +26,9 @@ import org.springframework.transaction.support.TransactionTemplate;
 /**
  * Runs one program under its lease, with its fault, while a second client watches.
  *
- * <p>That client looks after each step whether the holder's ticket is gone. At the first such look, it reads the rows,
- * as the next holder would. If the program commits a change after that, an update is lost, or a stale commit has
- * succeeded.
+ * <p>That client looks after each step whether the holder's ticket is gone. At the first such look, it passes the fence
+ * and reads the rows, as the next holder would. If the program commits a change after that, an update is lost, or a
+ * stale commit has succeeded.
  */
 final class LeasedRun implements Script.Surroundings, TransactionExecutionListener {
 
@@ -38,7 +40,7 @@ final class LeasedRun implements Script.Surroundings, TransactionExecutionListen
 
     private volatile @Nullable Key ticket;
     private volatile @Nullable Lease lease;
-    private volatile @Nullable List<Integer> readByNextHolder;
+    private volatile @Nullable List<CompletableFuture<Integer>> readByNextHolder;
     private volatile boolean hasWorked;
 
     LeasedRun(Program program, Instance instance, Quorate rival, int row) {
@@ -63,7 +65,9 @@ final class LeasedRun implements Script.Surroundings, TransactionExecutionListen
     }
 
     List<Integer> readByNextHolder() {
-        return readByNextHolder == null ? amounts() : readByNextHolder;
+        return readByNextHolder == null
+                ? amounts()
+                : readByNextHolder.stream().map(CompletableFuture::join).toList();
     }
 
     /** Fails if a lock is still taken, or if the thread's next transactions do not work as on a new thread. */
@@ -166,8 +170,18 @@ final class LeasedRun implements Script.Surroundings, TransactionExecutionListen
 
     private void look() {
         if (ticket != null && readByNextHolder == null && Conditions.elsewhere(this::isTicketGone)) {
-            readByNextHolder = Conditions.elsewhere(this::amounts);
+            readByNextHolder = List.of(readAsNextHolder(instance.first), readAsNextHolder(instance.second));
         }
+    }
+
+    /** Returns once the next holder has read the row, or waits for a commit that the program has begun. */
+    private CompletableFuture<Integer> readAsNextHolder(Database database) {
+        CompletableFuture<Integer> amount = Conditions.start(() -> {
+            NextHolder.pass(database.pool, rival, requireNonNull(ticket));
+            return database.amount(row);
+        });
+        Conditions.await(() -> amount.isDone() || database.hasWaiter());
+        return amount;
     }
 
     private boolean isTicketGone() throws InterruptedException {

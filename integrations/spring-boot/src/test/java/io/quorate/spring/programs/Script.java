@@ -114,7 +114,7 @@ final class Script {
 
     private void catchDuplicateKey() {
         try {
-            instance.first.insert(row);
+            instance.first.insert(0);
         } catch (DataAccessException expected) {
             // PostgreSQL now refuses all further statements of this transaction.
         }
@@ -167,7 +167,7 @@ final class Script {
     }
 
     /** Spring runs a {@code @TransactionalEventListener} of each other phase in this way. */
-    private static void afterCompletion(Runnable listener) {
+    static void afterCompletion(Runnable listener) {
         TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
             @Override
             public void afterCompletion(int status) {

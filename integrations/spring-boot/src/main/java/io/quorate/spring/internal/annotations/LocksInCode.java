@@ -25,12 +25,17 @@ final class LocksInCode extends MethodVisitor {
     private static final Pattern LOCK_METHODS = Pattern.compile(
             "io/quorate/(Quorate\\.(lock|multiLock|readWriteLock)|lock/Distributed(ReadWrite)?Lock\\.\\w+)");
 
+    /** A status page may name a lock without taking it. */
+    private static final Pattern TAKING_METHODS =
+            Pattern.compile("io/quorate/l(ock|ease)/[\\w$]+\\.(run|call|tryRun|acquire|tryAcquire|asJava\\w*Lock)");
+
     /** The JDK, and the adapters whose beans exist even if the application takes no lock. */
     private static final Pattern SKIPPED =
             Pattern.compile("(java|io\\.quorate\\.(shedlock|spring\\.integration))\\..*");
 
     private final Set<Class<?>> searched = new HashSet<>();
-    private boolean isFound;
+    private boolean namesLock;
+    private boolean takesLease;
 
     private LocksInCode() {
         super(SpringAsmInfo.ASM_VERSION);
@@ -38,22 +43,28 @@ final class LocksInCode extends MethodVisitor {
 
     /** Returns whether such a bean is a lock or uses one. Creates no bean. */
     static boolean existIn(ConfigurableListableBeanFactory beans) {
-        LocksInCode locks = new LocksInCode();
-        Stream.of(beans.getBeanNamesForType(Quorate.class, false, false))
+        return Stream.of(beans.getBeanNamesForType(Quorate.class, false, false))
                 .flatMap(client -> Stream.of(beans.getDependentBeans(client)))
                 .filter(beans::containsBean)
                 .map(name -> AutoProxyUtils.determineTargetClass(beans, name))
                 .filter(Objects::nonNull)
                 .map(ClassUtils::getUserClass)
-                .forEach(locks::search);
-        return locks.isFound;
+                .anyMatch(LocksInCode::takesLock);
+    }
+
+    private static boolean takesLock(Class<?> type) {
+        if (DistributedLock.class.isAssignableFrom(type) || DistributedReadWriteLock.class.isAssignableFrom(type)) {
+            return true;
+        }
+        LocksInCode code = new LocksInCode();
+        code.search(type);
+        return code.namesLock && code.takesLease;
     }
 
     private void search(@Nullable Class<?> type) {
-        if (isFound || type == null || SKIPPED.matcher(type.getName()).matches() || !searched.add(type)) {
+        if (type == null || SKIPPED.matcher(type.getName()).matches() || !searched.add(type)) {
             return;
         }
-        isFound = DistributedLock.class.isAssignableFrom(type) || DistributedReadWriteLock.class.isAssignableFrom(type);
         search(type.getSuperclass());
         try {
             Bytecode file = new Bytecode(type);
@@ -81,6 +92,7 @@ final class LocksInCode extends MethodVisitor {
     }
 
     private void note(String owner, String method) {
-        isFound |= LOCK_METHODS.matcher(owner + "." + method).matches();
+        namesLock |= LOCK_METHODS.matcher(owner + "." + method).matches();
+        takesLease |= TAKING_METHODS.matcher(owner + "." + method).matches();
     }
 }

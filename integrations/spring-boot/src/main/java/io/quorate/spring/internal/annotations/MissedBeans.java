@@ -51,7 +51,7 @@ final class MissedBeans implements BeanFactoryPostProcessor, SmartInitializingSi
             Object existing = beans.getSingleton(name);
             if (existing != null) {
                 // Adds the check of leases to a transaction manager that the post-processor has missed.
-                methods.calls().connect(existing);
+                methods.calls().connect(existing, name);
             }
             Class<?> type = beans.getType(name, false);
             if (type != null

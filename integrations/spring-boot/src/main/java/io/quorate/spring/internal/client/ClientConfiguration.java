@@ -31,7 +31,7 @@ import org.springframework.core.env.Environment;
  */
 @Configuration(proxyBeanMethods = false)
 @EnableConfigurationProperties(QuorateProperties.class)
-@Import({MemberConfiguration.class, PostgresConfiguration.class, MissingSpringCloud.class})
+@Import({MemberConfiguration.class, PostgresConfiguration.class, FenceConfiguration.class, MissingSpringCloud.class})
 public class ClientConfiguration {
 
     @Bean

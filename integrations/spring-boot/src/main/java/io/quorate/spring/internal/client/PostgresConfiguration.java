@@ -1,14 +1,11 @@
 package io.quorate.spring.internal.client;
 
 import com.zaxxer.hikari.HikariDataSource;
-import io.quorate.Quorate;
 import io.quorate.postgres.PostgresBackend;
-import io.quorate.postgres.PostgresFence;
 import io.quorate.postgres.PostgresOptions;
 import io.quorate.spi.Backend;
 import io.quorate.spring.QuorateConnectionDetails;
 import io.quorate.spring.QuorateDataSource;
-import io.quorate.spring.TransactionFence;
 import io.quorate.spring.internal.client.QuorateProperties.Start;
 import java.sql.SQLException;
 import java.util.Optional;
@@ -19,7 +16,6 @@ import org.springframework.beans.factory.NoUniqueBeanDefinitionException;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -27,14 +23,13 @@ import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
-/** Uses the application's data source as the backend if no other one is named, and offers fenced transactions. */
+/** Uses the application's data source as the backend if no other one is named. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass(PostgresBackend.class)
 public class PostgresConfiguration {
@@ -117,28 +112,6 @@ public class PostgresConfiguration {
             throw new StartException(
                     "Quorate cannot use these settings: " + e.getMessage(),
                     "Remove quorate.postgres.flush-locks or quorate.postgres.lossless-failover.",
-                    e);
-        }
-    }
-
-    /** Lazy, so that only an application that uses it fails to start on another backend. */
-    @Bean
-    @Lazy
-    @ConditionalOnSingleCandidate(DataSource.class)
-    @ConditionalOnClass(name = "org.springframework.jdbc.datasource.DataSourceUtils")
-    @ConditionalOnMissingBean
-    TransactionFence quorateTransactionFence(Quorate quorate, DataSource dataSource) {
-        try {
-            return new TransactionFence(PostgresFence.of(quorate), dataSource);
-        } catch (IllegalArgumentException e) {
-            if (OtherDatabase.of(dataSource).filter(OtherDatabase::isInMemory).isPresent()) {
-                return TransactionFence.checkedByClient(dataSource);
-            }
-            throw new StartException(
-                    "The application uses a TransactionFence, but the backend of Quorate is not PostgreSQL.",
-                    "Remove quorate.uri, so that Quorate uses the application's database. In a test on"
-                            + " another backend, replace the fence with @MockitoBean. In production on another"
-                            + " backend, store the lease's token in the rows.",
                     e);
         }
     }

@@ -1,5 +1,6 @@
 package io.quorate.spring.internal.client;
 
+import io.quorate.spring.internal.fence.FenceMode;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param warnOfStaleEntities What to do if a locked method could get a stale JPA entity that has no version field,
  *     through open-in-view or Hibernate's second-level cache. By default the startup fails. With true, the application
  *     logs a warning and starts. With false, it starts without a warning.
+ * @param fence Whether advisory locks fence the transactions under a lease on PostgreSQL, MySQL and MariaDB. With
+ *     required, a transaction that cannot be fenced is refused.
  */
 @ConfigurationProperties("quorate")
 public record QuorateProperties(
@@ -49,7 +52,8 @@ public record QuorateProperties(
         @Nullable String ownerName,
         @Nullable Duration leaderOnlyGrace,
         @DefaultValue("false") boolean requiredForHealth,
-        @Nullable Boolean warnOfStaleEntities) {
+        @Nullable Boolean warnOfStaleEntities,
+        @DefaultValue("auto") FenceMode fence) {
 
     /**
      * The member of an embedded quorum. {@link MemberSettings} has its other properties.

@@ -211,7 +211,8 @@ final class InterruptTableTest {
         application.registerBean(Backend.class, ensemble::backend);
         DataSourceTransactionManager manager = new DataSourceTransactionManager(database);
         application.registerBean(DataSourceTransactionManager.class, () -> manager);
-        application.registerBean(TransactionFence.class, () -> TransactionFence.checkedByClient(database));
+        application.registerBean(
+                TransactionFence.class, () -> TransactionFence.automatic(application.quorate(), database));
         ProxyFactory proxy = new ProxyFactory(new Methods());
         proxy.addAdvice(
                 new TransactionInterceptor((TransactionManager) manager, new AnnotationTransactionAttributeSource()));

@@ -3,8 +3,11 @@ package io.quorate.spring.internal.annotations;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
+import io.quorate.lease.Acquirable;
 import io.quorate.lock.DistributedLock;
+import io.quorate.lock.DistributedReadWriteLock;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
@@ -20,7 +23,7 @@ final class LocksInCodeTest {
         Direct(Quorate quorate) {}
 
         Object lock(Quorate quorate) {
-            return quorate.lock("a");
+            return quorate.lock("a").asJavaLock();
         }
     }
 
@@ -36,7 +39,8 @@ final class LocksInCodeTest {
                 return new Supplier<>() {
                     @Override
                     public Object get() {
-                        return quorate.multiLock(List.of("a", "b"));
+                        Acquirable<?> both = quorate.multiLock(List.of("a", "b"));
+                        return (Callable<Object>) both::acquire;
                     }
                 };
             }
@@ -45,19 +49,26 @@ final class LocksInCodeTest {
 
     record ByReference(Quorate quorate) {
         Function<String, Object> locks() {
-            return quorate::readWriteLock;
+            Function<String, DistributedReadWriteLock> named = quorate::readWriteLock;
+            return named.andThen(DistributedReadWriteLock::asJavaReadWriteLock);
         }
     }
 
     record WithBuilder(Quorate quorate) {
         Object lock() {
-            return DistributedLock.builder("a");
+            return DistributedLock.builder("a").build(quorate).asJavaLock();
         }
     }
 
     record WithoutLock(Quorate quorate) {
-        Object permits() {
-            return quorate.semaphore("a", 2);
+        Object permits() throws InterruptedException {
+            return quorate.semaphore("a", 2).acquire();
+        }
+    }
+
+    record StatusPage(Quorate quorate) {
+        Object holders() throws InterruptedException {
+            return quorate.lock("a").view();
         }
     }
 
@@ -87,7 +98,7 @@ final class LocksInCodeTest {
 
     @Test
     void otherRecipesAndNeighbouringClassesDoNotCount() {
-        try (BareApplication application = new BareApplication(WithoutLock.class)) {
+        try (BareApplication application = new BareApplication(WithoutLock.class, StatusPage.class)) {
             assertThat(LocksInCode.existIn(application.started().getBeanFactory()))
                     .isFalse();
         }

@@ -282,7 +282,7 @@ final class AnnotatedTransactionsTest {
     }
 
     @Test
-    void secondDataSourceIsFencedOnlyInTheSameDatabase() {
+    void secondDataSourceIsProtectedInEachDatabase() {
         DataSource same = SERVER.dataSource();
         assertFenced(() -> accounts.locked(
                 () -> templateOf(same).executeWithoutResult(status -> writeAndLose(same, lock(APPLICATION)))));
@@ -305,8 +305,8 @@ final class AnnotatedTransactionsTest {
     @ExtendWith(OutputCaptureExtension.class)
     void managerThatCannotBeFencedIsReportedOnce(CapturedOutput log) {
         Map<String, TransactionTemplate> reasons = Map.of(
-                "it exposes no JDBC connection", templateOf(new AsyncMethodsTest.Commits()),
-                "it runs in another database", templateOf(new DriverManagerDataSource("jdbc:h2:mem:")));
+                "the manager exposes no JDBC connection", templateOf(new AsyncMethodsTest.Commits()),
+                "is not PostgreSQL, MySQL or MariaDB", templateOf(new DriverManagerDataSource("jdbc:h2:mem:")));
         reasons.forEach((reason, template) -> {
             for (int i = 0; i < 2; i++) {
                 accounts.locked(() -> template.executeWithoutResult(status -> {}));

@@ -286,8 +286,6 @@ final class PostgresTest {
     void settingThatCannotWorkEndsTheStart() {
         assertThatThrownBy(() -> start(List.of(), "spring.datasource.hikari.maximum-pool-size=2"))
                 .hasStackTraceContaining("keeps two connections");
-        assertThatThrownBy(() -> start(List.of(Invoices.class), "quorate.uri=embedded:"))
-                .hasStackTraceContaining("is not PostgreSQL");
         assertThatThrownBy(() -> start(List.of(), "quorate.uri=postgresql://localhost/a", "quorate.postgres.schema=a"))
                 .hasStackTraceContaining("below quorate.postgres");
         assertThatThrownBy(() -> start(List.of(), "quorate.postgres.schema=public"))

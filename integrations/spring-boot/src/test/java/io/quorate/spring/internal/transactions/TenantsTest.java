@@ -19,11 +19,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -164,32 +161,18 @@ final class TenantsTest {
     }
 
     @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void loginWithoutRightsIsCheckedByTheClientUntilItGetsThem(CapturedOutput log) {
+    void loginWithoutRightsIsFencedAsInAnotherDatabase() {
         Routing.TENANT.set("ben");
-        TransactionTemplate transaction = new TransactionTemplate((PlatformTransactionManager)
-                APPLICATION.getBeanFactory().initializeBean(new DataSourceTransactionManager(ROUTING), "third"));
-        Consumer<Runnable> write = then -> accounts.locked(() -> transaction.executeWithoutResult(status -> {
+        Consumer<Runnable> write = then -> accounts.inOwnTransaction(() -> {
             jdbc.execute("insert into ben.notes default values");
             then.run();
-        }));
-        String grants =
-                "GRANT USAGE ON SCHEMA \"quorate\" TO <role>; GRANT EXECUTE ON FUNCTION \"quorate\".protect TO <role>";
+        });
 
         write.accept(() -> {});
-        assertLost(() -> write.accept(() -> lease().close()));
-        assertThat(log).containsOnlyOnce(grants);
-        assertThatThrownBy(() -> accounts.inOwnTransaction(
-                        () -> APPLICATION.getBean(TransactionFence.class).protect(lease())))
-                .hasMessageContainingAll(grants, "read-only");
+        write.accept(() -> APPLICATION.getBean(TransactionFence.class).protect(lease()));
+        assertLost(() -> write.accept(() ->
+                SERVER.query("select quorate.delete_key('" + lease().guard().key() + "')")));
 
-        SERVER.query(grants.replace("<role>", "ben"));
-        try {
-            assertLost(() -> write.accept(() ->
-                    SERVER.query("select quorate.delete_key('" + lease().guard().key() + "')")));
-        } finally {
-            SERVER.query("revoke usage on schema quorate from ben");
-        }
-        assertThat(SERVER.query("select count(*) from ben.notes")).isEqualTo("1");
+        assertThat(SERVER.query("select count(*) from ben.notes")).isEqualTo("2");
     }
 }

@@ -5,10 +5,9 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorate.LockBusyException;
 import io.quorate.Quorate;
+import io.quorate.spi.Backend;
 import io.quorate.spring.programs.Program.End;
 import io.quorate.support.Full;
-import io.quorate.support.Gate;
-import io.quorate.support.postgres.PostgresServer;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -23,6 +22,7 @@ import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -35,44 +35,61 @@ import org.springframework.transaction.support.TransactionTemplate;
  * Runs each {@link Program}, and checks four promises: no update is lost, no stale commit succeeds, no wait is endless,
  * and no lock or record stays behind. Without a fault, a program also ends as it does with a {@link ReentrantLock}.
  */
-@Gate
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-final class GeneratedProgramsTest {
+abstract class GeneratedPrograms {
 
-    private final PostgresServer server = PostgresServer.start();
-    private final Database first = new Database(server.jdbcUrl());
-    private final Database second = secondDatabase();
-    private final Quorate rival = Quorate.open(server.uri());
-    private final Instance withoutQuorate = new Instance(first, second);
+    private final Supplier<Backend> backends;
+    private final AutoCloseable servers;
+    private final Database first;
+    private final Database second;
+    private final Backend rivalsBackend;
+    private final Quorate rival;
+    private final Instance withoutQuorate;
+    private final Instance shared;
     private final Map<List<?>, String> controls = new HashMap<>();
-
-    private Instance shared = start(LeaseForm.RUN, 0);
     private int rows;
 
-    GeneratedProgramsTest() throws InterruptedException {}
-
-    private Database secondDatabase() {
-        server.administer("create database archive owner " + PostgresServer.USER);
-        return new Database(server.jdbcUrl().replace("/" + PostgresServer.DATABASE, "/archive"));
+    /** The URLs lead to two databases. The test closes the servers at its end. */
+    GeneratedPrograms(Supplier<Backend> backends, String firstUrl, String secondUrl, AutoCloseable servers)
+            throws InterruptedException {
+        this.backends = backends;
+        this.servers = servers;
+        first = new Database(firstUrl);
+        second = new Database(secondUrl);
+        rivalsBackend = backends.get();
+        rival = Quorate.open(rivalsBackend);
+        withoutQuorate = new Instance(first, second);
+        shared = start(LeaseForm.RUN, 0);
     }
 
     @AfterAll
-    void stop() {
+    void stop() throws Exception {
         shared.close();
         rival.close();
+        rivalsBackend.close();
         first.close();
         second.close();
-        server.close();
+        servers.close();
     }
 
-    /** The intended differences. The guide to the annotations has the same list. */
+    // The intended differences. The guide to the annotations has the same list.
+
     private static boolean isProtected(Program program, int database) {
         // No transaction keeps a read lock, a semaphore or a lock of Spring Integration.
         boolean endsBeforeTheCommit = !program.form().isKeptByTransactions() && program.joins();
-        // In another database, only the client checks the leases of the thread.
-        boolean isNotFenced = database == 1
-                && (program.end() == End.LOSS_DURING_COMMIT || program.form().belongsToNoThread());
-        return !endsBeforeTheCommit && !isNotFenced;
+        // The program calls its TransactionFence before the transaction on the second database has begun.
+        boolean lacksItsFence = database == 1 && program.form().belongsToNoThread() && !program.joins();
+        return !endsBeforeTheCommit && !lacksItsFence;
+    }
+
+    /** Above {@code READ COMMITTED}, a transaction that has used a table cannot take a lock. */
+    private boolean isRefused(Program program) {
+        return !first.isPostgres()
+                && program.form().isKeptByTransactions()
+                && program.form().isLock()
+                && program.end() == End.CAUGHT_SQL_ERROR
+                && program.work() == Program.Work.REQUIRES_NEW
+                && (program.place() == Program.Place.INSIDE || program.place() == Program.Place.BEFORE_COMMIT);
     }
 
     @Test
@@ -103,10 +120,9 @@ final class GeneratedProgramsTest {
     }
 
     /** All programs run at once, because each that throws waits for the session timeout plus 5 seconds. */
-    @Test
-    void waitForTheLockOfAWaitingTransactionEnds() {
+    void assertThatEachWaitEnds() {
         try (Instance instance = new Instance(first, second)
-                .started(server.uri(), application -> application.with("quorate.session-timeout", "4s"))) {
+                .started(backends.get(), application -> application.with("quorate.session-timeout", "4s"))) {
             Map<LeaseForm, CompletableFuture<Throwable>> failures = new EnumMap<>(LeaseForm.class);
             Stream.of(LeaseForm.values())
                     .filter(LeaseForm::isLock)
@@ -134,7 +150,12 @@ final class GeneratedProgramsTest {
                 .executeWithoutResult(status -> {
                     form.around(instance.application, form.name(), (ticket, lease) -> {});
                     if (!form.name().endsWith("RUN")) {
-                        Conditions.elsewhere(Executors.callable(other));
+                        CompletableFuture<Object> call = Conditions.start(Executors.callable(other));
+                        // Some callers poll.
+                        while (form.belongsToNoThread() && !call.isDone()) {
+                            var unused = catchThrowable(() -> call.get(5, TimeUnit.SECONDS));
+                        }
+                        call.join();
                     } else {
                         ForkJoinPool pool = new ForkJoinPool(1);
                         CountDownLatch hasBegun = new CountDownLatch(1);
@@ -189,7 +210,7 @@ final class GeneratedProgramsTest {
     }
 
     private Instance start(LeaseForm form, int row) {
-        Instance started = new Instance(first, second).started(server.uri(), application -> {
+        Instance started = new Instance(first, second).started(backends.get(), application -> {
             if (form == LeaseForm.LEADER_ONLY) {
                 application.registerBean(LeaseForm.LeaderBean.class);
             } else if (form == LeaseForm.CLUSTER_SCHEDULED) {
@@ -211,6 +232,10 @@ final class GeneratedProgramsTest {
         LeasedRun run = new LeasedRun(program, instance, rival, row);
         String ending = run.run();
         List<Integer> amounts = run.amounts();
+        if (isRefused(program)) {
+            assertThat(ending + amounts).isEqualTo("ConcurrencyFailureException[0, 0]");
+            return true;
+        }
         for (int database = 0; database < 2; database++) {
             if (isProtected(program, database)) {
                 assertThat(amounts.get(database))

@@ -1,0 +1,73 @@
+package io.quorate.spring.internal.fence;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Finds the JDBC driver behind a pool's connection, among those that the application has. Immutable. */
+public final class Drivers {
+
+    private record Driver(Class<?> connectionType, Function<Connection, AdvisoryLocks> locks) {}
+
+    private final List<Driver> present = new ArrayList<>();
+
+    public Drivers() {
+        // A method reference would load a class that needs the driver.
+        add("org.postgresql.core.BaseConnection", connection -> PostgresLocks.of(connection));
+        add("com.mysql.cj.jdbc.JdbcConnection", MySqlLocks::new);
+        add("org.mariadb.jdbc.Connection", MySqlLocks::new);
+        add("org.mariadb.jdbc.MariaDbConnection", MySqlLocks::new);
+    }
+
+    private void add(String className, Function<Connection, AdvisoryLocks> locks) {
+        try {
+            present.add(new Driver(Class.forName(className, false, Drivers.class.getClassLoader()), locks));
+        } catch (ClassNotFoundException absent) {
+            // The application uses another database.
+        }
+    }
+
+    /** Returns the locks of a connection, unless it has an unknown driver or hides it. Needs no round trip. */
+    Optional<AdvisoryLocks> locksOf(Connection connection) throws SQLException {
+        for (Driver driver : present) {
+            if (connection.isWrapperFor(driver.connectionType())) {
+                return Optional.of(driver.locks().apply((Connection) connection.unwrap(driver.connectionType())));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns whether the connection's transaction may read from a snapshot that it has already taken. */
+    public boolean hasSnapshot(Connection connection) throws SQLException {
+        if (LazyConnections.isWaitingProxy(connection) || connection.getAutoCommit()) {
+            return false;
+        }
+        AdvisoryLocks known = locksOf(connection).orElse(null);
+        if (known != null && (known.hasFailed() || known.isEmpty())) {
+            return false;
+        }
+        return connection.getTransactionIsolation() > Connection.TRANSACTION_READ_COMMITTED
+                && (known == null ? !isFreshOnHiddenPostgres(connection) : known.hasSnapshot());
+    }
+
+    /** Returns false if the connection's transaction is known to have run no statement. Does not throw. */
+    public boolean mayHaveStatements(Connection connection) {
+        try {
+            if (LazyConnections.isWaitingProxy(connection)) {
+                return false;
+            }
+            AdvisoryLocks known = locksOf(connection).orElse(null);
+            return known == null || (known instanceof MySqlLocks ? known.hasSnapshot() : !known.isEmpty());
+        } catch (SQLException closed) {
+            return false;
+        }
+    }
+
+    private static boolean isFreshOnHiddenPostgres(Connection connection) throws SQLException {
+        return "PostgreSQL".equals(connection.getMetaData().getDatabaseProductName())
+                && !PostgresLocks.hasSnapshot(connection);
+    }
+}

@@ -1,0 +1,143 @@
+package io.quorate.spring.internal.fence;
+
+import static io.quorate.spring.internal.fence.AdvisoryLocks.query;
+import static java.util.stream.Collectors.joining;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.postgresql.core.BaseConnection;
+import org.postgresql.core.TransactionState;
+
+/**
+ * PostgreSQL's advisory locks. They and the timeouts end with the transaction, so they also work behind PgBouncer. The
+ * commits under one key share it.
+ */
+record PostgresLocks(Connection driver) implements AdvisoryLocks {
+
+    private static final Pattern PLAIN_SERVER =
+            Pattern.compile("(?is)(?!.*(-YB-|Redshift|Greenplum|Cloudberry|Materialize|QuestDB|CrateDB|RisingWave))"
+                    + "PostgreSQL [1-9][0-9].* compiled by .*");
+
+    private static final String ACTIVE_TRANSACTION = "25001";
+
+    static AdvisoryLocks of(Connection driver) {
+        return new PostgresLocks(driver);
+    }
+
+    /** A statement of the fence. */
+    interface Statements<T> {
+        T run() throws SQLException;
+    }
+
+    @Override
+    public String database() throws SQLException {
+        return driver.getMetaData().getUserName() + "@" + driver.getMetaData().getURL();
+    }
+
+    @Override
+    public Optional<String> objection() throws SQLException {
+        if (!PLAIN_SERVER
+                .matcher(beforeTransaction(() -> query(driver, "select pg_catalog.version()")))
+                .matches()) {
+            return Optional.of("the server is not a plain PostgreSQL");
+        }
+        String mayLock =
+                "select pg_catalog.has_function_privilege('pg_catalog.pg_advisory_xact_lock(int8)', 'execute')";
+        return beforeTransaction(() -> query(driver, mayLock)).equals("t")
+                ? Optional.empty()
+                : Optional.of("the role may not call pg_advisory_xact_lock");
+    }
+
+    /** Runs statements in auto-commit mode if the transaction has not begun, so that they leave it no snapshot. */
+    <T> T beforeTransaction(Statements<T> statements) throws SQLException {
+        if (!isEmpty() || driver.getAutoCommit()) {
+            return statements.run();
+        }
+        driver.setAutoCommit(true);
+        try {
+            return statements.run();
+        } finally {
+            if (!driver.isClosed()) {
+                driver.setAutoCommit(false);
+            }
+        }
+    }
+
+    @Override
+    public boolean hasFailed() {
+        return ((BaseConnection) driver).getTransactionState() == TransactionState.FAILED;
+    }
+
+    @Override
+    public boolean isEmpty() {
+        return ((BaseConnection) driver).getTransactionState() == TransactionState.IDLE;
+    }
+
+    @Override
+    public boolean hasSnapshot() throws SQLException {
+        return hasSnapshot(driver);
+    }
+
+    /** PostgreSQL accepts this default only until the first query takes the snapshot. */
+    static boolean hasSnapshot(Connection connection) throws SQLException {
+        try {
+            query(connection, "set transaction not deferrable");
+            return false;
+        } catch (SQLException e) {
+            if (!ACTIVE_TRANSACTION.equals(e.getSQLState())) {
+                throw e;
+            }
+            return true;
+        }
+    }
+
+    @Override
+    public boolean pass(long wideKey, List<Long> keys, Duration waitLimit) throws SQLException {
+        String wait = limitWait(waitLimit) + ", pg_catalog.pg_advisory_xact_lock_shared(" + wideKey + "), "
+                + each(keys, key -> "pg_catalog.pg_advisory_xact_lock(" + key + ")", ", ");
+        if (isEmpty()) {
+            beforeTransaction(() -> query(driver, "select " + wait));
+            return true;
+        }
+        // Above READ COMMITTED, this statement takes the snapshot before it waits. The rollback frees the keys.
+        String isCurrent = "pg_catalog.current_setting('transaction_isolation') like 'read %'"
+                + " or pg_catalog.pg_try_advisory_xact_lock_shared(" + wideKey + ") and "
+                + each(keys, key -> "pg_catalog.pg_try_advisory_xact_lock(" + key + ")", " and ");
+        return query(
+                        driver,
+                        "savepoint quorate; select " + isCurrent + ", " + wait
+                                + "; rollback to savepoint quorate; release savepoint quorate")
+                .equals("t");
+    }
+
+    @Override
+    public void lock(List<Long> keys, boolean isWide, Duration waitLimit, Duration idleLimit) throws SQLException {
+        // The application's own timeout stays if it is shorter. The value 0 means none.
+        String limitIdle = "pg_catalog.set_config('idle_in_transaction_session_timeout', least(" + millis(idleLimit)
+                + ", 1000 * nullif(extract(epoch from pg_catalog.current_setting("
+                + "'idle_in_transaction_session_timeout')::interval), 0))::int8::text, true), ";
+        String function = isWide ? "pg_catalog.pg_advisory_xact_lock(" : "pg_catalog.pg_advisory_xact_lock_shared(";
+        // This needs no limit on the wait: other commits have the idle timeout, and a pass frees its keys by itself.
+        query(driver, "select " + limitIdle + each(keys, key -> function + key + ")", ", "));
+    }
+
+    @Override
+    public void unlock(List<Long> keys) {}
+
+    private static String limitWait(Duration limit) {
+        return "pg_catalog.set_config('lock_timeout', '" + millis(limit) + "', true)";
+    }
+
+    private static long millis(Duration time) {
+        return Math.min(time.toMillis(), Integer.MAX_VALUE);
+    }
+
+    private static String each(List<Long> keys, Function<Long, String> call, String separator) {
+        return keys.stream().map(call).collect(joining(separator));
+    }
+}

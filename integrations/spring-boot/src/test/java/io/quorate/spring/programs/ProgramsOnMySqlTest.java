@@ -1,0 +1,14 @@
+package io.quorate.spring.programs;
+
+import io.quorate.support.Full;
+import io.quorate.support.postgres.MySqlServer;
+import org.junit.jupiter.api.condition.EnabledIf;
+
+@Full
+@EnabledIf("io.quorate.support.postgres.MySqlServer#hasMySql")
+final class ProgramsOnMySqlTest extends ProgramsOnMySqlFamily {
+
+    ProgramsOnMySqlTest() throws InterruptedException {
+        super(MySqlServer.mySql());
+    }
+}
