@@ -1,6 +1,7 @@
-package io.quorate.spring.internal.transactions;
+package io.quorate.spring.internal.annotations;
 
 import io.quorate.internal.EscapingLogger;
+import io.quorate.spring.internal.calls.LeasedCalls;
 import io.quorate.spring.internal.client.StartException;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.PersistenceException;
@@ -33,16 +34,16 @@ public record StaleEntityWarning(String problem, String remedies) {
             "org.springframework.orm.jpa.support.OpenEntityManagerInViewInterceptor",
             "org.springframework.orm.jpa.support.OpenEntityManagerInViewFilter");
 
-    public StartException refusal() {
+    StartException refusal() {
         return new StartException(problem, remedies + " to true (a warning) or false (no warning).", null);
     }
 
-    public void log() {
+    void log() {
         log.warn("{} {}=false", problem, remedies);
     }
 
     /** Returns the warning if there are such entities. Call it when the singletons exist. */
-    public static Optional<StaleEntityWarning> find(ListableBeanFactory beans) {
+    static Optional<StaleEntityWarning> find(ListableBeanFactory beans) {
         boolean isOpenInView = OPEN_IN_VIEW.stream().anyMatch(name -> hasBean(beans, name));
         boolean isCached = false;
         SortedSet<String> names = new TreeSet<>();
@@ -50,7 +51,7 @@ public record StaleEntityWarning(String problem, String remedies) {
                 beans.getBeansOfType(EntityManagerFactory.class, false, true).values()) {
             Set<Class<?>> cached = new HashSet<>();
             Set<Class<?>> immutable = new HashSet<>();
-            if (Transactions.isPresent("org.hibernate.SessionFactory")) {
+            if (LeasedCalls.isPresent("org.hibernate.SessionFactory")) {
                 HibernateEntities.collect(factory, cached, immutable);
             }
             for (EntityType<?> entity : factory.getMetamodel().getEntities()) {
