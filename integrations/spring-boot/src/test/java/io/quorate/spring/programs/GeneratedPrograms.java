@@ -77,7 +77,7 @@ abstract class GeneratedPrograms {
     private static boolean isProtected(Program program, int database) {
         // No transaction keeps a read lock, a semaphore or a lock of Spring Integration.
         boolean endsBeforeTheCommit = !program.form().isKeptByTransactions() && program.joins();
-        // The program calls its TransactionFence before the transaction on the second database has begun.
+        // The application's TransactionFence serves only the first database.
         boolean lacksItsFence = database == 1 && program.form().belongsToNoThread() && !program.joins();
         return !endsBeforeTheCommit && !lacksItsFence;
     }

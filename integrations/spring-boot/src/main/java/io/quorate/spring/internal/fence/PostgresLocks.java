@@ -4,12 +4,14 @@ import static io.quorate.spring.internal.fence.AdvisoryLocks.query;
 import static java.util.stream.Collectors.joining;
 
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.postgresql.core.BaseConnection;
 import org.postgresql.core.TransactionState;
 
@@ -98,12 +100,16 @@ record PostgresLocks(Connection driver) implements AdvisoryLocks {
 
     @Override
     public boolean pass(long wideKey, List<Long> keys, Duration waitLimit) throws SQLException {
-        String wait = limitWait(waitLimit) + ", pg_catalog.pg_advisory_xact_lock_shared(" + wideKey + "), "
-                + each(keys, key -> "pg_catalog.pg_advisory_xact_lock(" + key + ")", ", ");
         if (isEmpty()) {
-            beforeTransaction(() -> query(driver, "select " + wait));
+            List<Long> all = Stream.concat(Stream.of(wideKey), keys.stream()).toList();
+            beforeTransaction(() -> execute(
+                    "select " + limitWait(waitLimit) + ", pg_catalog.pg_advisory_xact_lock_shared(?)"
+                            + ", pg_catalog.pg_advisory_xact_lock(?)".repeat(keys.size()),
+                    all));
             return true;
         }
+        String wait = limitWait(waitLimit) + ", pg_catalog.pg_advisory_xact_lock_shared(" + wideKey + "), "
+                + each(keys, key -> "pg_catalog.pg_advisory_xact_lock(" + key + ")", ", ");
         // Above READ COMMITTED, this statement takes the snapshot before it waits. The rollback frees the keys.
         String isCurrent = "pg_catalog.current_setting('transaction_isolation') like 'read %'"
                 + " or pg_catalog.pg_try_advisory_xact_lock_shared(" + wideKey + ") and "
@@ -120,10 +126,21 @@ record PostgresLocks(Connection driver) implements AdvisoryLocks {
         // The application's own timeout stays if it is shorter. The value 0 means none.
         String limitIdle = "pg_catalog.set_config('idle_in_transaction_session_timeout', least(" + millis(idleLimit)
                 + ", 1000 * nullif(extract(epoch from pg_catalog.current_setting("
-                + "'idle_in_transaction_session_timeout')::interval), 0))::int8::text, true), ";
-        String function = isWide ? "pg_catalog.pg_advisory_xact_lock(" : "pg_catalog.pg_advisory_xact_lock_shared(";
+                + "'idle_in_transaction_session_timeout')::interval), 0))::int8::text, true)";
+        String function =
+                isWide ? ", pg_catalog.pg_advisory_xact_lock(?)" : ", pg_catalog.pg_advisory_xact_lock_shared(?)";
         // This needs no limit on the wait: other commits have the idle timeout, and a pass frees its keys by itself.
-        query(driver, "select " + limitIdle + each(keys, key -> function + key + ")", ", "));
+        execute("select " + limitIdle + function.repeat(keys.size()), keys);
+    }
+
+    /** With parameters, the server plans these frequent statements only once for each connection. */
+    private boolean execute(String sql, List<Long> keys) throws SQLException {
+        try (PreparedStatement statement = driver.prepareStatement(sql)) {
+            for (int i = 0; i < keys.size(); i++) {
+                statement.setLong(i + 1, keys.get(i));
+            }
+            return statement.execute();
+        }
     }
 
     @Override
