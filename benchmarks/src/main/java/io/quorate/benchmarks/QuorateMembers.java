@@ -5,6 +5,7 @@ import io.quorate.Quorate;
 import io.quorate.embedded.EnsembleMember;
 import io.quorate.embedded.MemberOptions;
 import io.quorate.embedded.MemberSecurity;
+import io.quorate.spi.Backend;
 import io.quorate.support.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -65,6 +66,17 @@ final class QuorateMembers implements Service {
             throw new IOException("member " + id + " does not serve: " + member.status());
         }
         return member;
+    }
+
+    /** Returns the backend of the member in this process. */
+    Backend backend() {
+        return member.backend();
+    }
+
+    /** Stops all three members. */
+    void stop() {
+        member.stop();
+        others.values().forEach(process -> Processes.kill(process.toHandle()));
     }
 
     @Override

@@ -48,7 +48,7 @@ final class Results {
         return median(rounds(subject, row, part));
     }
 
-    private static double median(double[] rounds) {
+    static double median(double[] rounds) {
         double[] sorted = Arrays.stream(rounds).sorted().toArray();
         return sorted.length == 0 ? Double.NaN : (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
     }
