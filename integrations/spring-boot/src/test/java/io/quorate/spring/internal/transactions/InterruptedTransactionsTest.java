@@ -26,7 +26,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
@@ -137,7 +136,7 @@ final class InterruptedTransactionsTest {
         start(task, isVirtual, lease -> {
             Throwable failure = catchThrowable(() -> write(call, lease));
             // If the inner lock has reported its loss first, the task's own interrupt is still on its way.
-            Throwable interrupt = catchThrowable(() -> new CountDownLatch(1).await(10, TimeUnit.SECONDS));
+            Throwable interrupt = catchThrowable(new CountDownLatch(1)::await);
             outcome.complete(new Outcome(failure, interrupt instanceof InterruptedException));
         });
         assertThat(connection).succeedsWithin(LIMIT);
