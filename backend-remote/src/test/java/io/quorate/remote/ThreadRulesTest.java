@@ -102,7 +102,7 @@ class ThreadRulesTest {
         }
 
         default Object timeout() {
-            return new CompletableFuture<>().orTimeout(1, TimeUnit.SECONDS);
+            return CompletableFuture.completedFuture(1).orTimeout(1, TimeUnit.SECONDS);
         }
 
         default Object guavaBuilder() {
