@@ -378,7 +378,9 @@ public abstract class ConfigContract extends ConfigFaultContract {
         ConfigWatcher<Limits> watcher = limitsWatcher().start(a);
 
         assertThatThrownBy(() -> {
-                    eventually(() -> !unavailable(watcher).contains("not answered"), "the backend answers");
+                    eventually(
+                            () -> !unavailable(watcher).matches("(?s).*not (answered|decoded).*"),
+                            "the answer is decoded");
                     watcher.await(Duration.ofMillis(10));
                 })
                 .isInstanceOf(TimeoutExceededException.class)
