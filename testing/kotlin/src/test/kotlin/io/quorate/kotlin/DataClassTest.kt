@@ -58,10 +58,28 @@ class DataClassTest {
         }
     }
 
+    @ConfigurationProperties("shop.plain")
+    class Plain {
+        var isOpen = false
+        lateinit var name: String
+        val hosts = mutableListOf("home")
+        var days = 3
+            set(value) {
+                require(value > 0) { "the days must be positive" }
+                field = value
+            }
+    }
+
+    @ConfigurationProperties("shop.lazy")
+    class WithLazy {
+        var days = 3
+        val hours by lazy { days * 24 }
+    }
+
     @JvmRecord
     data class Zones(val names: List<String> = listOf("eu"))
 
-    @EnableConfigurationProperties(Shop::class, Defaults::class, Shared::class)
+    @EnableConfigurationProperties(Shop::class, Defaults::class, Shared::class, Plain::class, WithLazy::class)
     @ImportAutoConfiguration(
         RefreshAutoConfiguration::class,
         ConfigurationPropertiesRebinderAutoConfiguration::class,
@@ -134,12 +152,17 @@ class DataClassTest {
             assertThat(Shared.live).isEqualTo(3)
 
             val update = set("switches.note", "new").set("days", "5").set("defaults.days", "5")
+                .set("plain.open", "true").set("plain.name", "a").set("plain.hosts", "a,b").set("lazy.days", "5")
+            val plain = context.getBean(Plain::class.java)
+            val hosts = plain.hosts
+            assertThat(reason(set("plain.days", "0"))).contains("must be positive")
             val revision = publisher.publish(update).revision()
             eventually { publisher.status().instances().single().revision() == revision }
 
             assertThat(context.getBean(Switches::class.java)).isEqualTo(Switches(3, "new"))
+            assertThat(listOf(plain.isOpen, plain.name, hosts)).containsExactly(true, "a", listOf("a", "b"))
             assertThat(publisher.status().instances().single().restartKeys())
-                .containsExactlyInAnyOrder("days", "defaults.days")
+                .containsExactlyInAnyOrder("days", "defaults.days", "lazy.days")
         }
     }
 }

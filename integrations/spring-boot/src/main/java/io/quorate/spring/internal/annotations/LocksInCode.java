@@ -3,6 +3,7 @@ package io.quorate.spring.internal.annotations;
 import io.quorate.Quorate;
 import io.quorate.lock.DistributedLock;
 import io.quorate.lock.DistributedReadWriteLock;
+import io.quorate.spring.internal.bytecode.Bytecode;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;

@@ -2,6 +2,7 @@ package io.quorate.spring.internal.annotations;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.spring.internal.bytecode.Bytecode;
 import java.lang.reflect.Method;
 import java.util.HashSet;
 import java.util.Set;

@@ -1,5 +1,6 @@
 package io.quorate.spring.internal.aot;
 
+import io.quorate.spring.internal.bytecode.Bytecode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -11,8 +12,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.springframework.asm.ClassReader;
-import org.springframework.asm.ClassVisitor;
 import org.springframework.asm.MethodVisitor;
 import org.springframework.asm.SpringAsmInfo;
 import org.springframework.core.io.Resource;
@@ -61,7 +60,7 @@ final class ClassFiles {
                 // A search in the bytes avoids parsing tens of thousands of classes.
                 byte[] bytes = file.getContentAsByteArray();
                 if (descriptors.stream().anyMatch(new String(bytes, StandardCharsets.ISO_8859_1)::contains)) {
-                    load(new ClassReader(bytes).getClassName().replace('/', '.'))
+                    load(new Bytecode(bytes).className())
                             .filter(found::add)
                             .filter(Class::isAnnotation)
                             .ifPresent(open::add);
@@ -82,20 +81,7 @@ final class ClassFiles {
                 }
             }
         };
-        ClassVisitor methods = new ClassVisitor(SpringAsmInfo.ASM_VERSION) {
-            @Override
-            public MethodVisitor visitMethod(
-                    int access,
-                    String name,
-                    String descriptor,
-                    @Nullable String signature,
-                    String @Nullable [] thrown) {
-                return constants;
-            }
-        };
-        forEach(
-                OF_STARTERS,
-                file -> new ClassReader(file.getContentAsByteArray()).accept(methods, ClassReader.SKIP_DEBUG));
+        forEach(OF_STARTERS, file -> new Bytecode(file.getContentAsByteArray()).visit(any -> true, constants));
         return names;
     }
 

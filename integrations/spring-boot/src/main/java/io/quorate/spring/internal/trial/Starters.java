@@ -1,6 +1,7 @@
 package io.quorate.spring.internal.trial;
 
 import java.util.List;
+import java.util.Set;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
@@ -15,6 +16,8 @@ import org.springframework.util.ClassUtils;
  * @param autoConfigurations the packages of all auto-configurations on the class path
  */
 record Starters(List<String> application, List<String> autoConfigurations) {
+
+    private static final Set<String> SHARED = Set.of("com.github", "io.github", "org.apache", "io.quorate");
 
     static Starters of(ConfigurableListableBeanFactory beans) {
         return new Starters(
@@ -35,6 +38,15 @@ record Starters(List<String> application, List<String> autoConfigurations) {
         }
         return application.stream().map(CodeOrigin::organizationOf).noneMatch(base -> isIn(base, type))
                 || autoConfigurations.stream().anyMatch(base -> isIn(base, type));
+    }
+
+    /**
+     * Returns whether a class belongs to a module of the application, whatever its jar. Outside the application's
+     * packages, that needs an organization that the application does not share with others.
+     */
+    boolean isInApplication(Class<?> type) {
+        return application.stream().anyMatch(base -> isIn(base, type))
+                || (!mayOwn(type) && !SHARED.contains(CodeOrigin.organizationOf(type.getPackageName())));
     }
 
     private static boolean isIn(String base, Class<?> type) {

@@ -24,6 +24,7 @@ import org.springframework.aot.hint.MemberCategory;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.TypeHint;
 import org.springframework.aot.hint.TypeReference;
+import org.springframework.aot.hint.predicate.RuntimeHintsPredicates;
 import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.test.util.TestPropertyValues;
@@ -31,7 +32,7 @@ import org.springframework.context.annotation.AnnotationConfigApplicationContext
 import org.springframework.context.aot.ApplicationContextAotGenerator;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.javapoet.ClassName;
-import org.springframework.jdbc.datasource.DataSourceUtils;
+import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.yaml.snakeyaml.Yaml;
 
@@ -127,8 +128,15 @@ final class NativeHintsTest {
     @Test
     void classesThatAreLoadedByNameArePresent() {
         assertThat(List.<Class<?>>of(
-                        PostgresFence.class, DataSourceUtils.class, Yaml.class, PortUnreachableException.class))
+                        PostgresFence.class, ConnectionHolder.class, Yaml.class, PortUnreachableException.class))
                 .allMatch(type -> reflection().onType(type).test(hints));
+    }
+
+    @Test
+    void classFileOfAPropertiesClassIsReadable() {
+        String file = AotShop.Settings.class.getName().replace('.', '/') + ".class";
+
+        assertThat(hints).matches(RuntimeHintsPredicates.resource().forResource(file));
     }
 
     @Test

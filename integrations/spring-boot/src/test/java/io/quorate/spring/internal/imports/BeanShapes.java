@@ -268,7 +268,7 @@ class BeanShapes {
         }
     }
 
-    /** A refresh cannot give it the values of a restart. */
+    /** Its callback derives a default value. */
     static class Filling extends Named {
         private @Nullable String label;
 
@@ -287,7 +287,7 @@ class BeanShapes {
         }
     }
 
-    /** A refresh cannot reset its flag. */
+    /** No call of its setter resets its flag. */
     static class Flagging extends Named {
         private boolean isCustom;
 
@@ -588,7 +588,6 @@ class BeanShapes {
         return new Derived();
     }
 
-    /** Depends on a bean that each change binds again. */
     @Bean
     @ConfigurationProperties("shop.reopening")
     Reopening reopening(Initialized initialized) {

@@ -1,287 +1,220 @@
 package io.quorate.spring.internal.imports;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.config.ConfigRefusedException;
+import io.quorate.config.ConfigCheck;
 import io.quorate.support.Gate;
-import java.net.URLConnection;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
-import java.util.Scanner;
-import java.util.TreeMap;
+import java.util.Set;
+import java.util.TimeZone;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
 import org.springframework.context.annotation.Import;
 import org.springframework.util.Assert;
 
-/** After a check, the application uses the values from before it, wherever a setter has put them. */
+/** A check runs no code that may change anything outside its new object, but it does run code that only validates. */
 @Gate
-@SuppressWarnings("NonFinalStaticField") // Such fields are the subject.
+@SuppressWarnings({"NonFinalStaticField", "ImmutableEnumChecker"}) // Such fields are the subject.
 final class CheckEffectsTest extends ImportFixture {
 
     private static final String IMPORT = "quorate:prices?prefix=shop";
-    private static final String PROPERTY = "quorate.test.check-effects";
-    private static final String PROTOCOL = "check-effects";
+    private static final String NAME = "check-effects";
 
-    /** Its defaults differ from those of the properties classes. */
-    static final class Client {
-        static final Client SHARED = new Client();
-        static final AtomicInteger ATOMIC = new AtomicInteger();
-        static final Map<String, String> HEADERS = new TreeMap<>();
-        static volatile int timeout;
+    enum Mode {
+        FAST;
 
-        volatile int limit;
-
-        static void configure(int value) {
-            timeout = value;
-            ATOMIC.set(value);
-            SHARED.limit = value;
-            HEADERS.put("v" + value, "");
-            System.setProperty(PROPERTY, "" + value);
-        }
-
-        static String inUse() {
-            return timeout + " " + ATOMIC + " " + SHARED.limit + " " + HEADERS + " " + System.getProperty(PROPERTY);
-        }
+        int limit;
     }
 
-    @ConfigurationProperties("shop.plain")
-    static class Forwarding {
-        int timeout = 10;
+    static final class Shared {
+        static final Map<String, String> ENTRIES = new ConcurrentHashMap<>();
+        static final Set<String> ZONES = new HashSet<>(Set.of("eu", "us"));
+        static final List<String> HOSTS = new ArrayList<>(List.of("home"));
+        static final int[] SLOT = {0};
+        static volatile ExecutorService pool = Executors.newSingleThreadExecutor();
 
-        void setTimeout(int timeout) {
-            Client.configure(timeout);
-            Assert.isTrue(timeout > 0, "must be positive");
-            this.timeout = timeout;
+        static Map<String, String> entries() {
+            return ENTRIES;
+        }
+
+        static void check(String zone) {
+            Assert.isTrue(ZONES.contains(zone), "unknown zone");
+        }
+
+        static List<Object> inUse() {
+            return List.of(
+                    Map.copyOf(ENTRIES),
+                    List.copyOf(HOSTS),
+                    SLOT[0],
+                    pool,
+                    pool.isShutdown(),
+                    Mode.FAST.limit,
+                    TimeZone.getDefault().getID(),
+                    System.getProperty(NAME, ""));
+        }
+
+        private Shared() {}
+    }
+
+    @ConfigurationProperties("shop.map")
+    static class IntoAMap {
+        void setValue(String value) {
+            Shared.entries().put(NAME, value);
         }
     }
 
     @RefreshScope
     @ConfigurationProperties("shop.scoped")
-    static class Scoped extends Forwarding {}
+    static class Scoped extends IntoAMap {}
 
     @ConfigurationProperties("shop.outer")
     static class Outer {
-        final Forwarding inner = new Forwarding();
+        final IntoAMap inner = new IntoAMap();
 
-        Forwarding getInner() {
+        IntoAMap getInner() {
             return inner;
         }
     }
 
     @ConfigurationProperties("shop.record")
-    record Constructed(Integer timeout) {
+    record Constructed(List<String> value) {
         Constructed {
-            if (timeout != null) {
-                Client.configure(timeout);
-                Assert.isTrue(timeout > 0, "must be positive");
+            if (value != null) {
+                value.forEach(Shared.HOSTS::add);
             }
         }
     }
 
-    /** Quorate cannot read the field in which the JDK keeps this value. */
-    @ConfigurationProperties("shop.jdk")
-    static class OfTheJdk {
-        boolean caches = true;
-
-        void setCaches(boolean caches) {
-            this.caches = caches;
-            URLConnection.setDefaultUseCaches(PROTOCOL, caches);
+    @ConfigurationProperties("shop.pool")
+    static class ReplacesAPool {
+        void setValue(int value) {
+            Shared.pool.shutdown();
+            Shared.pool = Executors.newFixedThreadPool(value);
         }
     }
 
-    @Import({Forwarding.class, Scoped.class, Outer.class, OfTheJdk.class})
+    @ConfigurationProperties("shop.zone")
+    static class SetsTheZone {
+        void setValue(int value) {
+            TimeZone.setDefault(TimeZone.getTimeZone("GMT+" + value));
+        }
+    }
+
+    @ConfigurationProperties("shop.enum")
+    static class IntoAnEnum {
+        void setValue(int value) {
+            Mode.valueOf("FAST").limit = value;
+        }
+    }
+
+    @ConfigurationProperties("shop.array")
+    static class IntoAnArray {
+        void setValue(int value) {
+            Shared.SLOT[0] = value;
+        }
+    }
+
+    @ConfigurationProperties("shop.system")
+    static class IntoTheSystem {
+        void setValue(String value) {
+            System.getProperties().put(NAME, value);
+        }
+    }
+
+    @ConfigurationProperties("shop.default")
+    static class WithASharedDefault {
+        final List<String> value = Shared.HOSTS;
+
+        List<String> getValue() {
+            return value;
+        }
+    }
+
+    @ConfigurationProperties("shop.file")
+    static class CreatesADirectory {
+        void setValue(String value) throws IOException {
+            Files.createDirectories(Path.of(value));
+        }
+    }
+
+    @ConfigurationProperties("shop.valid")
+    static class Validates {
+        final List<String> zones = new ArrayList<>();
+
+        void setZones(List<String> zones) {
+            zones.forEach(Shared::check);
+            this.zones.addAll(zones);
+        }
+
+        void setHome(String home) {
+            Assert.isTrue(Shared.ZONES.contains(home), "unknown home");
+        }
+    }
+
+    @Import({
+        IntoAMap.class,
+        Scoped.class,
+        Outer.class,
+        ReplacesAPool.class,
+        SetsTheZone.class,
+        IntoAnEnum.class,
+        IntoAnArray.class,
+        IntoTheSystem.class,
+        WithASharedDefault.class,
+        CreatesADirectory.class,
+        Validates.class
+    })
     @EnableConfigurationProperties(Constructed.class)
     static class Shop {}
 
-    @BeforeEach
-    @AfterEach
-    void reset() {
-        Client.configure(5);
-        Client.HEADERS.clear();
-        System.clearProperty(PROPERTY);
-        URLConnection.setDefaultUseCaches(PROTOCOL, true);
-    }
-
-    private void assertChecksChangeNothing(String key) throws InterruptedException {
-        String before = Client.inUse();
-
-        assertThat(prices.check(set(key, "77")).isAccepted()).isTrue();
-        assertThat(Client.inUse()).isEqualTo(before);
-
-        assertThatThrownBy(() -> prices.publish(set(key, "0")))
-                .isInstanceOf(ConfigRefusedException.class)
-                .hasMessageContaining("must be positive");
-        assertThat(Client.inUse()).isEqualTo(before);
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"plain.timeout", "scoped.timeout", "outer.inner.timeout", "record.timeout"})
-    void checkLeavesTheValuesInUse(String key) throws InterruptedException {
+    @Test
+    void checkChangesNothingAndReportsTheKeyAsUnchecked(@TempDir Path directory) throws InterruptedException {
         start(Shop.class, IMPORT);
-        assertChecksChangeNothing(key);
+        List<Object> before = Shared.inUse();
 
-        apply(set(key, "20"));
-        assertThat(Client.timeout).isEqualTo(key.startsWith("record") ? 5 : 20);
-        assertChecksChangeNothing(key);
+        for (String object : "map scoped outer.inner record pool zone enum array system default".split(" ", -1)) {
+            ConfigCheck check = prices.check(set(object + ".value", "7"));
+
+            assertThat(Shared.inUse()).as(object).isEqualTo(before);
+            assertThat(check.uncheckedKeys()).containsExactly(object + ".value");
+        }
+        assertThat(prices.check(set("file.value", directory.resolve("new").toString()))
+                        .uncheckedKeys())
+                .containsExactly("file.value");
+        assertThat(directory).isEmptyDirectory();
     }
 
     @Test
-    void refusedRevisionLeavesNoValueAtStartup() throws InterruptedException {
-        prices.publish(set("unused", "1"));
-        prices.publish(set("plain.timeout", "0").force());
-
+    void changeOfAnotherKeyCallsNoSuchSetter() throws InterruptedException {
+        prices.publish(set("pool.value", "2").set("map.value", "a"));
         start(Shop.class, IMPORT);
+        Shared.ENTRIES.put(NAME, "by a request");
+        List<Object> before = Shared.inUse();
 
-        assertThat(Client.inUse()).isEqualTo("5 5 5 {} null");
+        apply(set("valid.zones", "eu"));
+
+        assertThat(Shared.inUse()).isEqualTo(before);
     }
 
     @Test
-    void libraryGetsThePresentValueAgain() throws InterruptedException {
-        start(Shop.class, IMPORT);
+    void setterThatOnlyReadsAStaticCollectionIsChecked() throws InterruptedException {
+        Validates bean = start(Shop.class, IMPORT).getBean(Validates.class);
 
-        prices.check(set("jdk.caches", "false"));
-        assertThat(URLConnection.getDefaultUseCaches(PROTOCOL)).isTrue();
-
-        apply(set("jdk.caches", "false"));
-        prices.check(set("jdk.caches", "true"));
-        assertThat(URLConnection.getDefaultUseCaches(PROTOCOL)).isFalse();
-    }
-
-    @Test
-    void libraryKeepsTheValueOfABeanThatNeedsARestart() throws InterruptedException {
-        prices.publish(set("jdk.caches", "false"));
-        start(Shop.class, IMPORT, "--spring.cloud.refresh.enabled=false");
-
-        apply(set("jdk.caches", "true"));
-        prices.check(set("unused", "1"));
-
-        assertThat(URLConnection.getDefaultUseCaches(PROTOCOL)).isFalse();
-    }
-
-    static final class Workers {
-        static volatile ThreadPoolExecutor pool = create(3);
-
-        static ThreadPoolExecutor create(int threads) {
-            return (ThreadPoolExecutor) Executors.newFixedThreadPool(threads);
-        }
-
-        static void configure(int threads) {
-            pool.shutdown();
-            pool = create(threads);
-        }
-
-        static String inUse() {
-            return pool.isShutdown() ? "closed" : pool.getCorePoolSize() + " threads";
-        }
-
-        private Workers() {}
-    }
-
-    @ConfigurationProperties("shop.workers")
-    static class Replacing {
-        int threads = 3;
-
-        void setThreads(int threads) {
-            this.threads = threads;
-            Workers.configure(threads);
-        }
-    }
-
-    @Test
-    void checkDoesNotBringBackWhatASetterHasClosed() throws InterruptedException {
-        Workers.configure(3);
-        start(Replacing.class, IMPORT);
-
-        prices.check(set("workers.threads", "77"));
-        assertThat(Workers.inUse()).isEqualTo("3 threads");
-
-        apply(set("workers.threads", "4"));
-        apply(set("unused", "1"));
-        assertThat(Workers.inUse()).isEqualTo("4 threads");
-
-        assertThat(prices.check(set("workers.threads", "0")).isAccepted()).isFalse();
-        assertThat(Workers.inUse()).isEqualTo("4 threads");
-    }
-
-    static final class Words {
-        static volatile StringBuilder first = new StringBuilder("old");
-
-        static void load(String text) {
-            try (Scanner scanner = new Scanner(text)) {
-                first = new StringBuilder(scanner.next());
-            }
-        }
-
-        private Words() {}
-    }
-
-    @ConfigurationProperties("shop.words")
-    static class Loading {
-        void setText(String text) {
-            Words.load(text);
-        }
-    }
-
-    @Test
-    void setterThatClosesOnlyItsOwnResourceIsTakenBack() throws InterruptedException {
-        start(Loading.class, IMPORT);
-
-        prices.check(set("words.text", "new"));
-
-        assertThat(Words.first).hasToString("old");
-    }
-
-    static final class Counters {
-        static final AtomicInteger IDS = new AtomicInteger();
-        static final Map<String, Integer> EVENTS = new ConcurrentHashMap<>();
-
-        static int nextId() {
-            return IDS.incrementAndGet();
-        }
-
-        static void count(String event) {
-            EVENTS.merge(event, 1, Integer::sum);
-        }
-
-        private Counters() {}
-    }
-
-    @ConfigurationProperties("shop.counting")
-    static class Counting {
-        /** Stands for the other threads of the application. The check does not follow an interface. */
-        static final Runnable MEANWHILE = new Runnable() {
-            @Override
-            public void run() {
-                Counters.count("order " + Counters.nextId());
-            }
-        };
-
-        void setTimeout(int timeout) {
-            Counters.nextId();
-            Counters.count("changes");
-            MEANWHILE.run();
-        }
-    }
-
-    @Test
-    void checkDoesNotTakeBackWhatOthersHaveCounted() throws InterruptedException {
-        start(Counting.class, IMPORT);
-        int before = Counters.nextId();
-
-        prices.check(set("counting.timeout", "77"));
-
-        assertThat(Counters.nextId()).isGreaterThan(before + 2);
-        assertThat(Counters.EVENTS).containsEntry("order " + (before + 2), 1);
+        assertRefused(set("valid.zones", "eu,moon"), "unknown zone");
+        assertRefused(set("valid.home", "moon"), "unknown home");
+        assertThat(apply(set("valid.zones", "us")).restartKeys()).isEmpty();
+        assertThat(bean.zones).containsExactly("us");
     }
 }

@@ -7,7 +7,6 @@ import io.quorate.config.ConfigUpdate;
 import io.quorate.config.Rollout;
 import io.quorate.support.Gate;
 import jakarta.annotation.PostConstruct;
-import jakarta.annotation.PreDestroy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,8 +15,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -171,7 +173,6 @@ final class CleanStatusTest extends ImportFixture {
         }
     }
 
-    /** The check cannot create an object like this bean, so nothing shows which elements are stale. */
     @ConfigurationProperties("shop.adding")
     static class Adding {
         final List<Integer> timeout = new ArrayList<>();
@@ -201,37 +202,56 @@ final class CleanStatusTest extends ImportFixture {
     static class Doubtful {}
 
     @Test
-    void keysOfOtherClassesAreNamedUntilARestart() throws InterruptedException {
+    void keysOfOtherClassesAreNamedUntilARollback() throws InterruptedException {
         prices.publish(set("unused", "1"));
-        ApplicationContext shop = start(Doubtful.class, IMPORT);
-        List<String> keys = List.of(
-                "adding.timeout",
-                "collected.timeout",
-                "filled.timeout",
-                "flag.timeout",
-                "forwarding.timeout",
-                "lazy.timeout",
-                "outer.inner.timeout",
-                "scoped-static.timeout",
-                "settable-flag.timeout",
-                "static.timeout",
-                "value-static.timeout");
+        ApplicationContext shop = start(Doubtful.class, IMPORT, "--spring.main.sources=" + Resizing.class.getName());
+        List<String> plain = List.of("adding", "collected", "flag", "outer.inner", "settable-flag");
+        List<String> named =
+                List.of("filled", "forwarding", "lazy", "resizing", "scoped-static", "static", "value-static");
         ConfigUpdate update = ConfigUpdate.create().checkWithin(LIMIT);
-        for (String key : keys) {
-            update = update.set(key, "30");
+        for (String object : Stream.concat(plain.stream(), named.stream()).toList()) {
+            update = update.set(object + ".timeout", "30");
         }
 
-        assertThat(apply(update).restartKeys()).isEqualTo(keys);
-        assertThat(shop.getBean(Filled.class).timeout).isEqualTo(30);
-
-        assertThat(apply(ConfigUpdate.rollbackTo(1)).restartKeys()).isEqualTo(keys);
+        assertThat(apply(update).restartKeys())
+                .isEqualTo(named.stream().map(object -> object + ".timeout").toList());
+        assertThat(shop.getBean(Filled.class).timeout).isEqualTo(10);
+        assertThat(shop.getBean(Pool.class).size).isZero();
+        assertThat(shop.getBean(Flag.class).custom).isTrue();
+        assertThat(shop.getBean(Adding.class).timeout).containsExactly(30);
         assertThat(prices.status().toString())
                 .contains(
-                        "(Filled has an init callback; give it @RefreshScope)",
-                        "(Flag keeps state in Flag.custom; give it @RefreshScope)",
+                        "(Filled has a callback; give it @RefreshScope)",
+                        "(FilledByGetter keeps state in TwoTimeouts.readTimeout; give it @RefreshScope)",
+                        "(Resizing keeps state in Resizing.pool; give it @RefreshScope)",
                         "(WithStatic has or changes static state; keep its values in instance fields)");
+
+        // The replaced beans have written the withdrawn value to their static fields.
+        assertThat(apply(ConfigUpdate.rollbackTo(1)).restartKeys())
+                .containsExactly("scoped-static.timeout", "value-static.timeout");
+        assertThat(shop.getBean(Flag.class).custom).isFalse();
+        assertThat(shop.getBean(Outer.class).inner.custom).isFalse();
+        assertThat(shop.getBean(SettableFlag.class).custom).isFalse();
+        assertThat(shop.getBean(Collected.class).all).isEmpty();
+        assertThat(shop.getBean(Adding.class).timeout).isEmpty();
         assertThatThrownBy(() -> prices.rollOut(set("filled.timeout", "40"), AT_ONCE))
                 .hasMessageContaining("filled.timeout: it may need a restart");
+    }
+
+    @Import(Pool.class)
+    @ConfigurationProperties("shop.resizing")
+    static class Resizing {
+        final Pool pool;
+
+        Resizing(Pool pool) {
+            this.pool = pool;
+        }
+
+        void setTimeout(int timeout) {
+            if (pool != null) {
+                pool.resize(timeout);
+            }
+        }
     }
 
     /** Its static state is no concern of the classes that it is injected into. */
@@ -281,9 +301,8 @@ final class CleanStatusTest extends ImportFixture {
         void setTimeout(int timeout) {
             Assert.isTrue(timeout < MAX, "too long");
             super.setTimeout(timeout);
-            if (pool != null) {
-                log.debug("resizing");
-                pool.resize(timeout);
+            if (log != null) {
+                log.debug("the timeout changes");
             }
         }
 
@@ -324,7 +343,7 @@ final class CleanStatusTest extends ImportFixture {
         prices.rollOut(set("plain.timeout", "30").set("scoped.timeout", "30"), AT_ONCE);
 
         assertThat(awaitRevision(1).runs(1)).isTrue();
-        assertThat(shop.getBean(Pool.class).size).isEqualTo(30);
+        assertThat(shop.getBean(Plain.class).timeout).isEqualTo(30);
     }
 
     static final class Hosts {
@@ -400,57 +419,14 @@ final class CleanStatusTest extends ImportFixture {
         }
     }
 
-    /** A change binds this class again only if it concerns the class. */
-    @ConfigurationProperties("shop.reopening")
-    static class Reopening extends Reader {
-        int closings;
+    @ParameterizedTest
+    @ValueSource(classes = {Reader.class, Finder.class})
+    void keyOfAScopedBeanThatACallbackCopiesIsNamed(Class<?> copier) throws InterruptedException {
+        start(copier, IMPORT, "--spring.main.sources=" + Scoped.class.getName());
 
-        @PreDestroy
-        void close() {
-            closings++;
-        }
+        assertThat(apply(set("scoped.timeout", "1")).restartKeys()).containsExactly("scoped.timeout");
     }
 
-    @Import({Scoped.class, Reopening.class})
-    static class WithResource {}
-
-    @Test
-    void closeableBeanOpensAgainOnlyIfItsScopedBeanChanges() throws InterruptedException {
-        Reopening bean = start(WithResource.class, IMPORT).getBean(Reopening.class);
-
-        apply(set("unused", "1"));
-        assertThat(bean.closings).isZero();
-
-        apply(set("scoped.timeout", "1"));
-        assertThat(bean.seen).isOne();
-    }
-
-    @Import({Scoped.class, Reader.class})
-    static class Injecting {}
-
-    @Import({Scoped.class, Finder.class})
-    static class Finding {}
-
-    @Test
-    void initCallbackSeesThePresentValuesOfAScopedBean() throws InterruptedException {
-        Reader reader = start(Injecting.class, IMPORT).getBean(Reader.class);
-
-        for (int timeout = 1; timeout <= 3; timeout++) {
-            assertThat(apply(set("scoped.timeout", "" + timeout)).runs(timeout)).isTrue();
-            assertThat(reader.seen).isEqualTo(timeout);
-        }
-    }
-
-    @Test
-    void initCallbackSeesAScopedBeanThatItLooksUp() throws InterruptedException {
-        Finder finder = start(Finding.class, IMPORT).getBean(Finder.class);
-
-        apply(set("scoped.timeout", "1"));
-
-        assertThat(finder.seen).isOne();
-    }
-
-    /** The reader's callback creates the scoped copy before the later bean has its new value. */
     @Import(Reader.class)
     static class Chain {
         @Bean
@@ -469,11 +445,9 @@ final class CleanStatusTest extends ImportFixture {
     }
 
     @Test
-    void initCallbackSeesAValueThatPassesThroughTheScope() throws InterruptedException {
-        Reader reader = start(Chain.class, IMPORT).getBean(Reader.class);
+    void keyThatACallbackCopiesThroughTheScopeIsNamed() throws InterruptedException {
+        start(Chain.class, IMPORT);
 
-        apply(set("later.timeout", "1"));
-
-        assertThat(reader.seen).isOne();
+        assertThat(apply(set("later.timeout", "1")).restartKeys()).containsExactly("later.timeout");
     }
 }

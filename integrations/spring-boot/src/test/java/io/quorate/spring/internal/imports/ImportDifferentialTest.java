@@ -22,14 +22,12 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.beans.factory.DisposableBean;
-import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
@@ -164,10 +162,9 @@ final class ImportDifferentialTest extends EarlyImportFixture {
     }
 
     @ConfigurationProperties("shop")
-    static class WithSetters implements InitializingBean {
+    static class WithSetters {
         volatile String url = "";
         volatile String mode = "";
-        final AtomicInteger initializations = new AtomicInteger();
 
         void setUrl(String url) {
             this.url = url;
@@ -175,11 +172,6 @@ final class ImportDifferentialTest extends EarlyImportFixture {
 
         void setMode(String mode) {
             this.mode = mode;
-        }
-
-        @Override
-        public void afterPropertiesSet() {
-            initializations.incrementAndGet();
         }
     }
 
@@ -205,8 +197,10 @@ final class ImportDifferentialTest extends EarlyImportFixture {
 
         @Bean
         @RefreshScope
-        Copy byProvider(ObjectProvider<WithSetters> settings) {
-            return new Copy("byProvider", "binding " + settings.getObject().initializations, destroyed);
+        Copy byProvider(ObjectProvider<WithSetters> settings, Environment environment) {
+            // Spring Cloud keeps the value of a removed key.
+            String mode = environment.containsProperty("shop.mode") ? settings.getObject().mode : "";
+            return new Copy("byProvider", mode, destroyed);
         }
 
         @Bean

@@ -26,7 +26,6 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -64,20 +63,13 @@ final class ImportRefreshTest extends ImportFixture {
         }
     }
 
-    static class Shipping implements InitializingBean {
+    static class Shipping {
         private final Pool pool = new Pool();
         private final Map<String, Integer> admins = new HashMap<>(Map.of("root", 0));
         private List<String> zones = List.of("eu");
         private @Nullable String carrier;
         private @Nullable String note;
         private int days = 3;
-        private int initializations;
-
-        @Override
-        public void afterPropertiesSet() {
-            initializations++;
-            Assert.state(days != 13, "unlucky");
-        }
 
         Pool getPool() {
             return pool;
@@ -229,7 +221,11 @@ final class ImportRefreshTest extends ImportFixture {
         assertThat(apply(set("discount", "6")).restartKeys()).isEqualTo(kept);
         assertThat(prices.status().toString())
                 .startsWith("1 of 1 instances accepted revision 3; ")
-                .endsWith(" may need a restart for greeting, report, switches.checkout-enabled");
+                .contains(
+                        " may need a restart for greeting, report, switches.checkout-enabled",
+                        "Shop.greeting reads its value once",
+                        "Shop.report reads its value once",
+                        "Switches is bound through its constructor");
 
         assertThat(apply(ConfigUpdate.rollbackTo(1)).runs(4)).isTrue();
     }
@@ -262,7 +258,6 @@ final class ImportRefreshTest extends ImportFixture {
         apply(set("discount", "5"));
         assertThat(shop.created).containsExactlyInAnyOrder("discount", "tax", "label");
         assertThat(shop.events).containsExactly(Set.of("shop.discount"));
-        assertThat(context.getBean(Shipping.class).initializations).isEqualTo(2);
 
         apply(set("tax", "7"));
         apply(set("shipping.days", "4"));
@@ -406,13 +401,11 @@ final class ImportRefreshTest extends ImportFixture {
     @Test
     void instanceReportsAChangeThatABeanFailsOn() throws InterruptedException {
         ApplicationContext shop = start(Shop.class, IMPORT);
-        for (String key : List.of("discount", "shipping.days")) {
-            assertThat(apply(set(key, "13")).problem()).get().asString().contains("failed to apply it");
-            // Another key does not repair the bean.
-            assertThat(apply(set("tax", String.valueOf(key.length()))).problem())
-                    .isPresent();
-            assertThat(apply(ConfigUpdate.create().remove(key)).problem()).isEmpty();
-        }
+        assertThat(apply(set("discount", "13")).problem()).get().asString().contains("failed to apply it");
+        // Another key does not repair the bean.
+        assertThat(apply(set("tax", "13")).problem()).isPresent();
+        assertThat(apply(ConfigUpdate.create().remove("discount")).problem()).isEmpty();
+
         assertThat(shop.getBean(IntSupplier.class).getAsInt()).isZero();
         assertThat(shop.getBean(LongSupplier.class).getAsLong()).isEqualTo(13);
         assertThat(shop.getBean(Shipping.class).days).isEqualTo(3);

@@ -1,5 +1,6 @@
 package io.quorate.spring.internal.imports;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,6 +12,7 @@ import io.quorate.config.ConfigUpdate;
 import io.quorate.support.Gate;
 import io.quorate.support.Seeds;
 import java.io.IOException;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -29,6 +31,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -36,6 +39,8 @@ import org.apache.ibatis.session.SqlSessionFactory;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.beans.BeanWrapper;
+import org.springframework.beans.PropertyAccessorFactory;
 import org.springframework.beans.factory.config.DestructionAwareBeanPostProcessor;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.context.ConfigurationPropertiesAutoConfiguration;
@@ -47,22 +52,16 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 /**
- * Publishes, removes, reorders and rolls back generated keys of {@link BeanShapes}. After each step, each bean must
- * have the values of an application that is started on the same text without Quorate, or the status must name one of
- * its keys as needing a restart. A bean that the step does not concern must be neither bound again nor closed.
- *
- * <p>Each change replaces all beans of the refresh scope. It also binds a class again that has {@code @PostConstruct}
- * or {@code afterPropertiesSet} but cannot be closed, or that is {@code ApplicationContextAware} or
- * {@code BeanFactoryAware}.
- *
- * <p>The status must not name the keys of a bean in the refresh scope, or those of a plain class. The exceptions are
- * the keys of an optional nested object, and of an ordered map that no setter replaces.
+ * Publishes, removes, reorders and rolls back generated keys of {@link BeanShapes} and of {@link GeneratedShapes}.
+ * After each step, each bean must have the values of an application that is started on the same text without Quorate,
+ * or the status must name one of its keys as needing a restart. A plain class and a bean of the refresh scope must have
+ * the values. A check must change nothing, and a change must not touch a bean that it does not concern.
  */
 @Gate
 final class ImportRestartTest extends ImportFixture {
 
     private static final int STEPS = 12;
-    private static final Set<String> TOUCHED_BY_EACH_CHANGE = Set.of("scopedTarget.scoped", "initialized", "filling");
+    private static final Set<String> TOUCHED_BY_EACH_CHANGE = Set.of("scopedTarget.scoped");
     private static final List<String> LAZY = List.of("lazyValue", "lazyPlain", "lazyService");
     private static final String REQUIRED = "shop.required.name";
 
@@ -157,13 +156,13 @@ final class ImportRestartTest extends ImportFixture {
             return new Shape(bean, true, false, String::valueOf, List.of(keys));
         }
 
-        /** Returns a class that is not plain, but that gets the right values all the same. */
-        static Shape rebound(String bean, String... keys) {
+        /** Returns a plain class with a key that another bean keeps, so that the status may name it. */
+        static Shape shared(String bean, String... keys) {
             return new Shape(bean, true, true, String::valueOf, List.of(keys));
         }
 
-        static Shape kept(String bean, String key) {
-            return new Shape(bean, false, true, String::valueOf, List.of(key));
+        static Shape kept(String bean, String... keys) {
+            return new Shape(bean, false, true, String::valueOf, List.of(keys));
         }
 
         static <T> Shape kept(String bean, String key, Class<T> type, Function<T, Object> values) {
@@ -176,36 +175,44 @@ final class ImportRestartTest extends ImportFixture {
     }
 
     private static final List<Shape> SHAPES = List.of(
-            Shape.live(
-                    "plain", "shop.plain.nested.", "shop.plain.size", "shop.plain.zones", "info.limit", "info.region"),
-            Shape.kept(
+            Shape.live("plain", "shop.plain.", "info.limit"),
+            Shape.shared("plain", "info.region"),
+            new Shape(
                     "plain",
-                    "shop.plain.optional.",
-                    BeanShapes.Plain.class,
-                    plain -> String.valueOf(plain.getOptional())),
+                    true,
+                    false,
+                    plain -> String.valueOf(((BeanShapes.Plain) plain).getOptional()),
+                    List.of("shop.plain.optional.")),
             Shape.live("outer", "shop.name"),
-            Shape.rebound("getters", "shop.getters."),
-            Shape.rebound("oneWay", "shop.one-way."),
-            Shape.live("adding", "shop.adding.audience"),
-            Shape.kept("adding", "shop.adding.headers.", BeanShapes.Adding.class, adding -> adding.headers.toString()),
+            Shape.shared("getters", "shop.getters."),
+            Shape.live("oneWay", "shop.one-way."),
+            Shape.live("adding", "shop.adding."),
+            new Shape(
+                    "adding",
+                    true,
+                    false,
+                    adding -> ((BeanShapes.Adding) adding).headers.toString(),
+                    List.of("shop.adding.headers.")),
             Shape.kept("filling", "shop.filling."),
-            Shape.kept("flagging", "shop.flagging."),
-            Shape.rebound("inSetEnvironment", "shop.in-set-environment.", "info.region"),
-            Shape.live("routes", "shop.routes.sorted.", "shop.routes.settable.", "info.region"),
-            Shape.kept(
+            Shape.live("flagging", "shop.flagging."),
+            Shape.kept("inSetEnvironment", "shop.in-set-environment.", "info.region"),
+            Shape.live("routes", "shop.routes."),
+            Shape.shared("routes", "info.region"),
+            new Shape(
                     "routes",
-                    "shop.routes.fixed.",
-                    BeanShapes.Routes.class,
-                    routes -> routes.getFixed().toString()),
-            Shape.live(BeanShapes.WithBeanMethod.class.getName(), "shop.with-bean."),
+                    true,
+                    false,
+                    routes -> ((BeanShapes.Routes) routes).getFixed().toString(),
+                    List.of("shop.routes.fixed.")),
+            Shape.kept(BeanShapes.WithBeanMethod.class.getName(), "shop.with-bean."),
             Shape.live("required", "shop.required."),
             Shape.live("withValue", "shop.with-value."),
-            Shape.rebound("fromBean", "shop.getters."),
-            Shape.rebound("fromChain", "shop.getters."),
-            Shape.live("fromEnvironment", "info.region"),
-            Shape.live("fromAware", "info.region"),
-            Shape.rebound("initialized", "shop.initialized."),
-            Shape.rebound("reopening", "shop.reopening.", "shop.initialized."),
+            Shape.kept("fromBean", "shop.getters."),
+            Shape.kept("fromChain", "shop.getters."),
+            Shape.kept("fromEnvironment", "info.region"),
+            Shape.kept("fromAware", "info.region"),
+            Shape.kept("initialized", "shop.initialized."),
+            Shape.kept("reopening", "shop.reopening."),
             Shape.live("scoped", "shop.scoped."),
             Shape.live("lazyPlain", "shop.lazy-plain."),
             Shape.kept("shop.fixed-" + BeanShapes.Fixed.class.getName(), "shop.fixed."),
@@ -251,7 +258,7 @@ final class ImportRestartTest extends ImportFixture {
         Random random = new Random(seed);
         boolean isDocument = seed % 3 != 0;
         Files.writeString(directory.resolve("application.properties"), LOCAL);
-        Map<String, String> first = edited(Map.of(), random, 15, isDocument);
+        Map<String, String> first = edited(Map.of(), KEYS, random, 15, isDocument);
         first.put(REQUIRED, "a");
         revisions.add(isDocument ? first : new TreeMap<>(first));
         prices.publish(updateTo(revisions.get(0), isDocument));
@@ -263,14 +270,20 @@ final class ImportRestartTest extends ImportFixture {
             createALazyBean(shop, random);
             Map<String, String> before = revisions.get(revisions.size() - 1);
             int earlier = random.nextInt(4) == 0 ? random.nextInt(revisions.size()) : -1;
-            Map<String, String> next = earlier < 0 ? edited(before, random, 6, isDocument) : revisions.get(earlier);
+            Map<String, String> next =
+                    earlier < 0 ? edited(before, KEYS, random, 6, isDocument) : revisions.get(earlier);
             ConfigUpdate update = earlier < 0 ? updateTo(next, isDocument) : ConfigUpdate.rollbackTo(earlier + 1);
             String input = "seed " + seed + ", step " + step + ":\n" + yaml(before) + "and then:\n" + yaml(next);
             if (!next.containsKey(REQUIRED)) {
-                assertThatThrownBy(() -> restartOn(next)).isInstanceOf(ConfigurationPropertiesBindException.class);
+                assertThatThrownBy(() -> restartOn(BeanShapes.class, next))
+                        .isInstanceOf(ConfigurationPropertiesBindException.class);
                 assertRefused(update, "shop.required.name: must not be blank");
             } else if (!yaml(next).equals(yaml(before))) {
+                List<Object> values = valuesIn(shop);
                 touched.clear();
+                prices.check(update);
+                assertThat(valuesIn(shop)).as("checked %s", input).isEqualTo(values);
+                assertThat(touched).as("checked %s", input).isEmpty();
                 Instance status = apply(update);
                 revisions.add(next);
                 assertThat(status.refusal()).as(input).isEmpty();
@@ -280,6 +293,88 @@ final class ImportRestartTest extends ImportFixture {
                 assertWorking(shop);
             }
         }
+    }
+
+    static LongStream seedsOfShapes() {
+        return Seeds.stream(3);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seedsOfShapes")
+    void generatedClassesEqualARestartOrAreNamed(long seed) throws Exception {
+        Random random = new Random(seed);
+        GeneratedShapes generated = new GeneratedShapes(random, directory);
+        ClassLoader original = Thread.currentThread().getContextClassLoader();
+        try (URLClassLoader loader = generated.compile()) {
+            Thread.currentThread().setContextClassLoader(loader);
+            followGeneratedKeys(loader, generated.shapes, random, "seed " + seed);
+        } finally {
+            Thread.currentThread().setContextClassLoader(original);
+        }
+    }
+
+    private void followGeneratedKeys(ClassLoader loader, List<GeneratedShapes.Shape> shapes, Random random, String seed)
+            throws Exception {
+        Class<?> application = loader.loadClass("com.example.shop.Shop");
+        List<?> writes = (List<?>) loader.loadClass("com.example.common.Statics")
+                .getMethod("writes")
+                .invoke(null);
+        List<List<String>> keys =
+                shapes.stream().flatMap(shape -> shape.keys().stream()).toList();
+        Map<String, String> first = edited(Map.of("shop.unused", "1"), keys, random, 40, true);
+        prices.publish(updateTo(first, true));
+        ConfigurableApplicationContext shop = start(application, "quorate:prices?allow=shop", local());
+        List<List<Object>> held = shapes.stream()
+                .map(shape -> partsOf(shop.getBean(shape.bean())))
+                .toList();
+        Supplier<String> state = () -> writes + " "
+                + shapes.stream().map(shape -> shop.getBean(shape.bean())).toList();
+
+        Map<String, String> next = first;
+        for (int step = 1; step <= STEPS / 2; step++) {
+            next = edited(next, keys, random, 60, true);
+            next.put("shop.unused", "step " + step);
+            String input = seed + ", step " + step + ":\n" + yaml(next);
+            String before = state.get();
+            assertThat(prices.check(updateTo(next, true)).reasons()).as(input).isEmpty();
+            assertThat(state.get()).as("checked %s", input).isEqualTo(before);
+            Instance status = apply(updateTo(next, true));
+            assertThat(status.problem()).as(input).isEmpty();
+            try (ConfigurableApplicationContext restarted = restartOn(application, next)) {
+                for (GeneratedShapes.Shape shape : shapes) {
+                    boolean isNamed = status.restartKeys().stream().anyMatch(key -> key.startsWith(shape.prefix()));
+                    Object wanted = restarted.getBean(shape.bean());
+                    String where = shape.trait() + " in " + input;
+                    assertThat(isNamed && shape.trait().follows)
+                            .as("named: %s", where)
+                            .isFalse();
+                    if (!isNamed) {
+                        assertThat(shop.getBean(shape.bean())).as(where).hasToString(wanted.toString());
+                    }
+                    if (!isNamed && shape.trait() != GeneratedShapes.Trait.SCOPED) {
+                        assertThat(held.get(shapes.indexOf(shape)))
+                                .as("held: %s", where)
+                                .isEqualTo(partsOf(wanted));
+                    }
+                }
+            }
+        }
+        assertThat(apply(updateTo(first, true)).restartKeys()).as(seed).isEmpty();
+    }
+
+    /** Returns the references that another bean may hold. */
+    private static List<Object> partsOf(Object bean) {
+        BeanWrapper properties = PropertyAccessorFactory.forBeanPropertyAccess(bean);
+        return Stream.of("hosts", "limits")
+                .map(name -> requireNonNull(properties.getPropertyValue(name)))
+                .toList();
+    }
+
+    private static List<Object> valuesIn(ConfigurableApplicationContext shop) {
+        return SHAPES.stream()
+                .filter(shape -> exists(shop, shape))
+                .<Object>map(shape -> String.valueOf(shape.values().apply(shop.getBean(shape.bean()))))
+                .toList();
     }
 
     private void assertUntouched(Map<String, String> before, Map<String, String> next, String input) {
@@ -303,7 +398,7 @@ final class ImportRestartTest extends ImportFixture {
     private void assertLikeARestart(
             ConfigurableApplicationContext shop, Map<String, String> properties, Instance status, String input)
             throws IOException {
-        try (ConfigurableApplicationContext restarted = restartOn(properties)) {
+        try (ConfigurableApplicationContext restarted = restartOn(BeanShapes.class, properties)) {
             for (Shape shape : SHAPES) {
                 boolean isNamed = status.restartKeys().stream().anyMatch(shape::reads);
                 if (!shape.mayBeNamed()) {
@@ -374,14 +469,13 @@ final class ImportRestartTest extends ImportFixture {
     }
 
     /** Starts the control, which has no Quorate. */
-    private ConfigurableApplicationContext restartOn(Map<String, String> properties) throws IOException {
+    private ConfigurableApplicationContext restartOn(Class<?> application, Map<String, String> properties)
+            throws IOException {
         Path file = Files.writeString(directory.resolve("imported.yml"), yaml(properties));
         List<String> arguments = new ArrayList<>(List.of(local()));
         arguments.add("--spring.config.additional-location=file:" + file);
         return new SpringApplicationBuilder(
-                        BeanShapes.class,
-                        RefreshAutoConfiguration.class,
-                        ConfigurationPropertiesAutoConfiguration.class)
+                        application, RefreshAutoConfiguration.class, ConfigurationPropertiesAutoConfiguration.class)
                 .web(WebApplicationType.NONE)
                 .run(arguments.toArray(String[]::new));
     }
@@ -391,10 +485,11 @@ final class ImportRestartTest extends ImportFixture {
     }
 
     /** Sets and removes up to a number of keys. In a document, they go to any place, and the order may change. */
-    private static Map<String, String> edited(Map<String, String> before, Random random, int most, boolean isDocument) {
+    private static Map<String, String> edited(
+            Map<String, String> before, List<List<String>> keys, Random random, int most, boolean isDocument) {
         List<Map.Entry<String, String>> entries = new ArrayList<>(before.entrySet());
         for (int edits = random.nextInt(most + 1); edits > 0; edits--) {
-            List<String> row = KEYS.get(random.nextInt(KEYS.size()));
+            List<String> row = keys.get(random.nextInt(keys.size()));
             boolean wasSet = entries.removeIf(entry -> entry.getKey().equals(row.get(0)));
             if (!wasSet || random.nextInt(3) == 0) {
                 String value = row.get(random.nextInt(1, row.size()));

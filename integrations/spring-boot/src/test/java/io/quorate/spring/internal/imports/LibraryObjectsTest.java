@@ -132,9 +132,10 @@ final class LibraryObjectsTest extends ImportFixture {
 
         Instance instance = apply(set("config.maximum-pool-size", "3"));
 
-        assertThat(config.getMaximumPoolSize()).isEqualTo(3);
+        assertThat(config.getMaximumPoolSize()).isEqualTo(new HikariConfig().getMaximumPoolSize());
         assertThat(instance.runs(1)).isFalse();
-        assertThat(prices.status().toString()).endsWith("may need a restart for config.maximum-pool-size");
+        assertThat(prices.status().toString())
+                .contains("may need a restart for config.maximum-pool-size", "give it @RefreshScope");
     }
 
     @Test

@@ -161,7 +161,7 @@ final class StaticStateTest extends ImportFixture {
                 .containsExactly("direct.limit");
 
         assertThat(apply(set("direct.limit", "5")).restartKeys()).containsExactly("direct.limit");
-        assertThat(Direct.live).isEqualTo(5);
+        assertThat(Direct.live).isZero();
     }
 
     @Test

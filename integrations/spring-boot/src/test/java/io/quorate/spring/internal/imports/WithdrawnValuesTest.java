@@ -1,31 +1,23 @@
 package io.quorate.spring.internal.imports;
 
-import static java.util.Objects.requireNonNull;
-import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariConfig;
 import io.quorate.config.ConfigPublisher.Status.Instance;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.Rollout;
 import io.quorate.support.Gate;
-import jakarta.annotation.PostConstruct;
-import jakarta.validation.constraints.Size;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.format.DateTimeFormatter;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,8 +34,6 @@ import org.springframework.context.annotation.Import;
 import org.springframework.context.support.PropertySourcesPlaceholderConfigurer;
 import org.springframework.core.env.Environment;
 import org.springframework.core.io.Resource;
-import org.springframework.util.Assert;
-import org.springframework.validation.annotation.Validated;
 
 /** A withdrawn value is gone, or the status says that it may remain. {@link ImportRestartTest} generates more cases. */
 @Gate
@@ -82,21 +72,15 @@ final class WithdrawnValuesTest extends ImportFixture {
         assertThat(status.restartKeys()).isEmpty();
     }
 
-    /** The class is not plain, so the status names its keys although it has the right values. */
+    /** Asserts that the status names some keys, each with advice. */
     private static void assertNamed(Instance status, String... keys) {
         assertThat(status.problem()).isEmpty();
         assertThat(status.restartKeys()).containsExactly(keys);
+        assertThat(status.restartReasons()).isNotEmpty();
     }
 
     @Import(BeanShapes.class)
-    @EnableConfigurationProperties({
-        Injected.class,
-        Containers.class,
-        Checked.class,
-        Aware.class,
-        Days.class,
-        Stateful.class
-    })
+    @EnableConfigurationProperties({Injected.class, Containers.class, Aware.class, Days.class})
     static class Shop {}
 
     @ParameterizedTest
@@ -115,32 +99,21 @@ final class WithdrawnValuesTest extends ImportFixture {
             apply(set(key, value));
             assertThat(bean.toString()).isNotEqualTo(atStart);
 
-            assertNamed(apply(ConfigUpdate.rollbackTo(1)), key);
+            assertClean(apply(ConfigUpdate.rollbackTo(1)));
             assertThat(bean).hasToString(atStart);
         }
     }
 
-    /** A restart gives null, but the object may stay. */
     @Test
-    void optionalObjectThatStaysHasNoWithdrawnValue() throws IOException, InterruptedException {
+    void optionalObjectGoesWithItsLastKey() throws IOException, InterruptedException {
         prices.publish(set("info.limit", "1").set("shop.plain.optional.name", "a"));
         BeanShapes.Plain plain =
                 startShop("shop.plain.optional.limit=${info.limit:}").getBean("plain", BeanShapes.Plain.class);
 
         remove("info.limit");
-        assertNamed(remove("shop.plain.optional.name"), "shop.plain.optional.name");
+        assertClean(remove("shop.plain.optional.name"));
 
-        assertThat(String.valueOf(plain.getOptional())).isIn("null", "none8");
-    }
-
-    @Test
-    void statusNamesAnEntryThatIsInTheWrongPlace() throws IOException, InterruptedException {
-        startShop();
-
-        assertClean(apply(set("shop.routes.fixed.b", "x")));
-        assertClean(apply(set("shop.routes.fixed.c", "x")));
-
-        assertNamed(apply(set("shop.routes.fixed.a", "x")), "shop.routes.fixed.a");
+        assertThat(plain.getOptional()).isNull();
     }
 
     @ConfigurationProperties("shop.aware")
@@ -164,68 +137,22 @@ final class WithdrawnValuesTest extends ImportFixture {
     }
 
     @Test
-    void beanFollowsTheKeyThatSetEnvironmentReads() throws IOException, InterruptedException {
+    void statusNamesTheKeyThatSetEnvironmentReads() throws IOException, InterruptedException {
         Aware bean = startShop().getBean(Aware.class);
-        apply(set("shop.name", "unrelated"));
+
+        assertNamed(apply(set("info.region", "eu")), "info.region");
+        assertClean(remove("info.region"));
         assertThat(bean.calls).hasValue(1);
-
-        for (String region : List.of("eu", "us")) {
-            assertClean(apply(set("info.region", region)));
-            assertThat(bean.region).isEqualTo(region);
-        }
-        assertThat(bean.calls).hasValue(3);
-    }
-
-    @Test
-    void valueFromSetEnvironmentOutlastsAKeyWithThatValue() throws IOException, InterruptedException {
-        prices.publish(set("shop.aware.url", "a"));
-        Aware bean = startShop().getBean(Aware.class);
-
-        apply(set("info.url", "a").remove("shop.aware.url"));
-
-        assertThat(bean.url).isEqualTo("a");
     }
 
     @ParameterizedTest
     @CsvSource({OF_A_LIBRARY + ", on", "mybatis.configuration-properties.debug, on", "mybatis.executor-type, batch"})
-    void statusNamesTheKeyOfALibraryUntilARestart(String key, String value) throws IOException, InterruptedException {
-        ConfigurableApplicationContext shop = startShop();
-        // A check binds nothing.
-        prices.check(set(key, value));
-        assertClean(apply(set("shop.name", "a")));
+    void statusNamesTheKeyOfALibraryUntilARollback(String key, String value) throws IOException, InterruptedException {
+        startShop();
 
-        apply(set(key, value));
-        assertThat(remove(key).restartKeys()).containsExactly(key);
-
-        assertThat(prices.rollOut(set("shop.name", "b"), AT_ONCE).revision()).isEqualTo(4);
-        assertThat(awaitRevision(4).restartKeys()).containsExactly(key);
+        assertNamed(apply(set(key, value)), key);
+        assertClean(remove(key));
         assertThatThrownBy(() -> prices.rollOut(set(key, value), AT_ONCE)).hasMessageContaining("may need a restart");
-
-        shop.close();
-        startShop();
-        await().atMost(LIMIT).until(() -> prices.status().instances().size() == 1);
-        assertClean(apply(set("shop.name", "c")));
-    }
-
-    @Test
-    void withdrawnPathOfALibraryBlocksNoRolloutOfADocument() throws IOException, InterruptedException {
-        startShop();
-        apply(document("shop.name: a\n" + OF_A_LIBRARY + ": 'on'"));
-        assertThat(apply(document("shop.name: a")).restartKeys()).containsExactly(OF_A_LIBRARY);
-
-        assertThat(prices.rollOut(document("shop.name: b"), AT_ONCE).revision()).isEqualTo(3);
-    }
-
-    @Test
-    void withdrawnKeysHideNoKeyThatNeedsARestart() throws IOException, InterruptedException {
-        prices.publish(set("shop.name", "a"));
-        startShop();
-        apply(ConfigUpdate.create()
-                .setAll(IntStream.range(0, 120).boxed().collect(toMap(each -> OF_A_LIBRARY + each, any -> "on"))));
-        assertThat(apply(ConfigUpdate.rollbackTo(1)).restartKeys()).hasSize(50);
-
-        assertThatThrownBy(() -> prices.rollOut(set("shop.service.name", "b"), AT_ONCE))
-                .hasMessageContaining("shop.service.name: it may need a restart");
     }
 
     @Test
@@ -299,17 +226,6 @@ final class WithdrawnValuesTest extends ImportFixture {
         assertThat(bean.formatter).isNull();
     }
 
-    static class Limit {
-        static final Limit LOW = new Limit(1);
-        static final Limit HIGH = new Limit(2);
-
-        final int value;
-
-        Limit(int value) {
-            this.value = value;
-        }
-    }
-
     static class Store {
         String name = "";
 
@@ -328,20 +244,7 @@ final class WithdrawnValuesTest extends ImportFixture {
     @ConfigurationProperties("shop.containers")
     static class Containers {
         final Map<String, Store> stores = new TreeMap<>();
-        Map<String, String> view;
         Map<String, String> headers = new TreeMap<>();
-        List<String> hosts = List.of("localhost");
-        Limit limit = Limit.LOW;
-
-        @Nullable
-        String hostList;
-
-        @Nullable
-        String level;
-
-        Containers() {
-            view = Collections.unmodifiableMap(headers);
-        }
 
         Map<String, Store> getStores() {
             return stores;
@@ -349,16 +252,6 @@ final class WithdrawnValuesTest extends ImportFixture {
 
         void setHeaders(Map<String, String> headers) {
             this.headers.putAll(headers);
-        }
-
-        void setHostList(String hostList) {
-            this.hosts = List.of(hostList.split(" "));
-            this.hostList = hostList;
-        }
-
-        void setLevel(String level) {
-            this.limit = level.equals("high") ? Limit.HIGH : Limit.LOW;
-            this.level = level;
         }
     }
 
@@ -368,23 +261,10 @@ final class WithdrawnValuesTest extends ImportFixture {
         Containers bean = startShop().getBean(Containers.class);
         Map<String, String> held = bean.headers;
 
-        assertNamed(remove("shop.containers.headers.a"), "shop.containers.headers.a");
+        assertClean(remove("shop.containers.headers.a"));
         apply(set("shop.containers.headers.c", "3"));
 
         assertThat(held).hasToString("{b=2, c=3}");
-        assertThat(bean.view).hasToString("{b=2, c=3}");
-    }
-
-    @Test
-    void immutableValuesAreReplaced() throws IOException, InterruptedException {
-        prices.publish(set("shop.name", "a"));
-        Containers bean = startShop().getBean(Containers.class);
-        apply(set("shop.containers.host-list", "localhost other").set("shop.containers.level", "high"));
-
-        assertNamed(apply(ConfigUpdate.rollbackTo(1)), "shop.containers.host-list", "shop.containers.level");
-
-        assertThat(bean.hosts).containsExactly("localhost");
-        assertThat(bean.limit).isSameAs(Limit.LOW);
     }
 
     @Test
@@ -395,49 +275,6 @@ final class WithdrawnValuesTest extends ImportFixture {
         remove("shop.containers.stores.a.name");
 
         assertThat(bean.stores).containsOnlyKeys("a");
-    }
-
-    static class Connection implements AutoCloseable {
-        boolean isClosed;
-
-        @Override
-        public void close() {
-            isClosed = true;
-        }
-    }
-
-    /** Its setters keep state that a new object cannot replace. */
-    @ConfigurationProperties("shop.stateful")
-    static class Stateful {
-        String host = "none";
-        boolean isCacheOutdated;
-
-        @Nullable
-        Connection connection;
-
-        void setHost(String host) {
-            this.host = host;
-            isCacheOutdated = true;
-            if (!host.equals("none")) {
-                if (connection != null) {
-                    connection.close();
-                }
-                connection = new Connection();
-            }
-        }
-    }
-
-    @Test
-    void beanStillRebuildsItsCacheAndClosesItsResource() throws IOException, InterruptedException {
-        prices.publish(set("shop.stateful.host", "a"));
-        Stateful bean = startShop().getBean(Stateful.class);
-        Connection first = requireNonNull(bean.connection);
-
-        remove("shop.stateful.host");
-        assertThat(bean.isCacheOutdated).isTrue();
-
-        apply(set("shop.stateful.host", "b"));
-        assertThat(first.isClosed).isTrue();
     }
 
     @Import(Shop.class)
@@ -460,33 +297,6 @@ final class WithdrawnValuesTest extends ImportFixture {
         remove("shop.containers.headers.a");
 
         assertThat(bean.headers).hasToString("{a=local}");
-    }
-
-    @Validated
-    @ConfigurationProperties("shop.checked")
-    static class Checked {
-        @Size(max = 2)
-        final List<String> zones = new ArrayList<>();
-
-        void setZones(List<String> zones) {
-            this.zones.addAll(zones);
-        }
-
-        @PostConstruct
-        void check() {
-            Assert.state(!zones.contains("moon"), "too far");
-        }
-    }
-
-    @Test
-    void constraintsAndInitCallbacksSeeNoStaleValue() throws IOException, InterruptedException {
-        prices.publish(set("shop.checked.zones", "eu,us"));
-        Checked bean = startShop().getBean(Checked.class);
-        assertThat(apply(set("shop.checked.zones", "eu,moon")).problem()).isPresent();
-
-        assertNamed(apply(ConfigUpdate.rollbackTo(1)), "shop.checked.zones");
-
-        assertThat(bean.zones).containsExactly("eu", "us");
     }
 
     @ConfigurationProperties("shop.days")

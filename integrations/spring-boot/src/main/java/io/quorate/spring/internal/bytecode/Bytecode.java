@@ -1,4 +1,4 @@
-package io.quorate.spring.internal.annotations;
+package io.quorate.spring.internal.bytecode;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,14 +18,18 @@ import org.springframework.asm.Type;
 import org.springframework.util.ClassUtils;
 
 /**
- * The class file of a loaded class. Each method throws a {@link RuntimeException} if the file is missing, as in a
- * native image, or if Spring's ASM cannot parse it.
+ * Reads a class file for all parts of the starter. Each method throws a {@link RuntimeException} if the file is
+ * missing, as in a native image, or if Spring's ASM cannot parse it.
  */
-final class Bytecode {
+public final class Bytecode {
 
     private final ClassReader reader;
 
-    Bytecode(Class<?> type) {
+    public Bytecode(byte[] file) {
+        reader = new ClassReader(file);
+    }
+
+    public Bytecode(Class<?> type) {
         try (InputStream file = type.getResourceAsStream(ClassUtils.getClassFileName(type))) {
             if (file == null) {
                 throw new IOException(type.getName() + " has no class file");
@@ -37,14 +41,19 @@ final class Bytecode {
     }
 
     /** Returns the name and the descriptor of a method or constructor, which identify it within its class. */
-    static String signature(Executable code) {
+    public static String signature(Executable code) {
         return code instanceof Method method
                 ? method.getName() + Type.getMethodDescriptor(method)
                 : "<init>" + Type.getConstructorDescriptor((Constructor<?>) code);
     }
 
+    /** Returns the name of the class, as {@link Class#getName} does. */
+    public String className() {
+        return reader.getClassName().replace('/', '.');
+    }
+
     /** Returns the names of the classes that this class declares, including local and anonymous ones. */
-    List<String> nestedClasses() {
+    public List<String> nestedClasses() {
         List<String> names = new ArrayList<>();
         String prefix = reader.getClassName() + "$";
         reader.accept(
@@ -62,7 +71,7 @@ final class Bytecode {
     }
 
     /** Passes the instructions of the methods with a matching {@link #signature} to a visitor. */
-    void visit(Predicate<String> signatures, MethodVisitor visitor) {
+    public void visit(Predicate<String> signatures, MethodVisitor visitor) {
         reader.accept(
                 new ClassVisitor(SpringAsmInfo.ASM_VERSION) {
                     @Override

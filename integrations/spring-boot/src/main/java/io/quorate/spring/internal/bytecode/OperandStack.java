@@ -1,4 +1,4 @@
-package io.quorate.spring.internal.annotations;
+package io.quorate.spring.internal.bytecode;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -17,9 +17,9 @@ import org.springframework.asm.Type;
  * the values that it wants to recognize later. Each other slot is {@link #UNKNOWN}, and so is a slot that differs
  * between two branches. A {@code long} or a {@code double} takes two slots.
  */
-abstract class OperandStack extends MethodVisitor implements Opcodes {
+public abstract class OperandStack extends MethodVisitor implements Opcodes {
 
-    static final Object UNKNOWN = "unknown";
+    public static final Object UNKNOWN = "unknown";
 
     private final Map<Label, List<Object>> atLabels = new HashMap<>();
     private final List<Object> slots = new ArrayList<>();
@@ -27,19 +27,22 @@ abstract class OperandStack extends MethodVisitor implements Opcodes {
     /** Whether the previous instruction can continue with the next one. */
     private boolean fallsThrough = true;
 
-    OperandStack() {
+    protected OperandStack() {
         super(SpringAsmInfo.ASM_VERSION);
     }
 
     /** Called for each instruction that returns or throws. */
-    abstract void onExit();
+    protected abstract void onExit();
 
-    final void push(Object value) {
+    /** Called for each instruction that writes an element of an array. */
+    protected void onArrayStore(Object array) {}
+
+    protected final void push(Object value) {
         slots.add(value);
     }
 
     /** Removes slots, and returns them with the topmost last. Slots below the known part of the stack are unknown. */
-    final List<Object> pop(int count) {
+    protected final List<Object> pop(int count) {
         slots.addAll(0, Collections.nCopies(Math.max(0, count - slots.size()), UNKNOWN));
         List<Object> top = slots.subList(slots.size() - count, slots.size());
         List<Object> removed = List.copyOf(top);
@@ -48,7 +51,7 @@ abstract class OperandStack extends MethodVisitor implements Opcodes {
     }
 
     /** Removes some slots, and then adds unknown ones. */
-    final void replace(int removed, int added) {
+    protected final void replace(int removed, int added) {
         pop(removed);
         slots.addAll(Collections.nCopies(added, UNKNOWN));
     }
@@ -64,6 +67,8 @@ abstract class OperandStack extends MethodVisitor implements Opcodes {
         } else if ((opcode >= IRETURN && opcode <= RETURN) || opcode == ATHROW) {
             fallsThrough = false;
             onExit();
+        } else if (opcode >= IASTORE && opcode <= SASTORE) {
+            onArrayStore(pop(-growth(opcode)).get(0));
         } else {
             // The results of these instructions replace numbers and arrays, which are unknown already.
             int growth = growth(opcode);
@@ -107,7 +112,7 @@ abstract class OperandStack extends MethodVisitor implements Opcodes {
     }
 
     @Override
-    public final void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
+    public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
         int size = Type.getType(descriptor).getSize();
         int receiver = opcode == GETFIELD || opcode == PUTFIELD ? 1 : 0;
         boolean reads = opcode == GETFIELD || opcode == GETSTATIC;
