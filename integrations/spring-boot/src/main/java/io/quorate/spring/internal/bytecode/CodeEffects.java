@@ -55,7 +55,7 @@ public final class CodeEffects {
     private static final Pattern SETS_GLOBALLY = Pattern.compile("(set|clear|register|install)[A-Z].*");
     private static final Pattern ONLY_READS = Pattern.compile("<init>|(forEach|check|validate|verify|ifPresent).*");
     private static final Pattern RETURNS_A_PART =
-            Pattern.compile("get(?!Instance).*|keySet|values|entrySet|iterator|next|subList|requireNonNull");
+            Pattern.compile("get(?!.*Instance).*|keySet|values|entrySet|iterator|next|subList|requireNonNull");
     private static final Pattern LEAVES_THE_OBJECT = Pattern.compile("java/("
             + "nio/file/Files\\.(write|create|delete|move|copy|newOutput|newBufferedWriter).*"
             + "|io/File\\.(mkdir|create|delete|rename).*|io/File(OutputStream|Writer)\\.<init>"
@@ -270,10 +270,15 @@ public final class CodeEffects {
         @Override
         public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... constants) {
             List<Object> captured = pop(slotsOf(descriptor, true));
+            // As in forEach, the lambda may receive the parts of the static value on which it is called.
+            Object below = pop(1).get(0);
+            push(below);
+            Object part = below instanceof Field field && Modifier.isStatic(field.getModifiers()) ? below : UNKNOWN;
             for (Object constant : constants) {
                 if (constant instanceof Handle method && method.getTag() >= H_INVOKEVIRTUAL) {
                     List<Object> arguments = new ArrayList<>(captured);
-                    arguments.add(method.getTag() == H_NEWINVOKESPECIAL ? 0 : arguments.size(), UNKNOWN);
+                    boolean isNew = method.getTag() == H_NEWINVOKESPECIAL;
+                    arguments.add(isNew ? 0 : arguments.size(), isNew ? UNKNOWN : part);
                     int opcode = method.getTag() == H_INVOKESTATIC ? INVOKESTATIC : INVOKEVIRTUAL;
                     call(opcode, method.getOwner(), method.getName(), method.getDesc(), arguments);
                 }

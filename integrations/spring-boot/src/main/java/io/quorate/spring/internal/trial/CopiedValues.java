@@ -1,7 +1,9 @@
 package io.quorate.spring.internal.trial;
 
 import io.quorate.spring.internal.bytecode.CodeEffects;
+import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -16,6 +18,7 @@ import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectFactory;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -64,16 +67,17 @@ public final class CopiedValues {
         });
     }
 
-    /** Finds the beans from which a bean's constructors, setters and callbacks may have copied values. */
+    /**
+     * Finds the beans from which a bean's factory method, constructors, setters and callbacks may have copied values.
+     */
     void onInitialized(String name, Object bean, Class<?> type, CodeOrigin origin) {
         running.remove(name);
         BeanDefinition definition = beans.getMergedBeanDefinition(name);
-        CodeEffects code = CodeEffects.of(
-                type,
-                origin,
-                PlainClasses.membersOf(type)
-                        .filter(member -> PlainClasses.runsAtCreation(member)
-                                || member.getName().equals(definition.getInitMethodName())));
+        Method factory = definition instanceof RootBeanDefinition root ? root.getResolvedFactoryMethod() : null;
+        Stream<Executable> own = PlainClasses.membersOf(type)
+                .filter(member ->
+                        PlainClasses.runsAtCreation(member) || member.getName().equals(definition.getInitMethodName()));
+        CodeEffects code = CodeEffects.of(type, origin, Stream.concat(own, Stream.ofNullable(factory)));
         List<String> direct = Stream.of(beans.getDependenciesForBean(name))
                 .filter(each -> !each.equals(definition.getFactoryBeanName()))
                 .toList();
