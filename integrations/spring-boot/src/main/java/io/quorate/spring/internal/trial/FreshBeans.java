@@ -1,22 +1,12 @@
 package io.quorate.spring.internal.trial;
 
-import static org.springframework.util.ReflectionUtils.getField;
-
-import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
-import java.net.URL;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.springframework.beans.PropertyValues;
 import org.springframework.beans.factory.Aware;
 import org.springframework.beans.factory.config.InstantiationAwareBeanPostProcessor;
-import org.springframework.util.ReflectionUtils;
 
 /**
  * Finds the {@code @ConfigurationProperties} beans that are <i>fresh</i> just before their binding: they equal a new
@@ -25,9 +15,6 @@ import org.springframework.util.ReflectionUtils;
  * Thread-safe.
  */
 final class FreshBeans implements InstantiationAwareBeanPostProcessor {
-
-    /** Ends the comparison of objects that refer to themselves. */
-    private static final int MAX_DEPTH = 8;
 
     private record Candidate(Supplier<Object> blank, CodeOrigin origin) {}
 
@@ -55,28 +42,10 @@ final class FreshBeans implements InstantiationAwareBeanPostProcessor {
 
     private static boolean isFresh(Object bean, Candidate candidate) {
         try {
-            return areAlike(bean, candidate.blank().get(), candidate.origin(), 0);
+            return PlainValues.areAlike(bean, candidate.blank().get(), candidate.origin(), any -> true, 0);
         } catch (RuntimeException | LinkageError e) {
             // The application may never call this constructor, so its failure must not end the startup.
             return false;
         }
-    }
-
-    /** Compares the application's objects field by field, and all others with {@code equals}. */
-    private static boolean areAlike(@Nullable Object one, @Nullable Object other, CodeOrigin origin, int depth) {
-        if (one instanceof URL && other instanceof URL) {
-            // URL.equals asks a name server.
-            return one.toString().equals(other.toString());
-        }
-        if (one == null || other == null || !origin.includes(one.getClass())) {
-            return Objects.deepEquals(one, other);
-        }
-        List<Field> fields = new ArrayList<>();
-        ReflectionUtils.doWithFields(one.getClass(), fields::add, field -> !Modifier.isStatic(field.getModifiers()));
-        return one.getClass() == other.getClass()
-                && depth < MAX_DEPTH
-                && fields.stream()
-                        .allMatch(field -> field.trySetAccessible()
-                                && areAlike(getField(field, one), getField(field, other), origin, depth + 1));
     }
 }

@@ -38,11 +38,16 @@ final class CheckEffectsTest extends ImportFixture {
         int limit;
     }
 
+    static final class Limit {
+        int size;
+    }
+
     static final class Shared {
         static final Map<String, String> ENTRIES = new ConcurrentHashMap<>();
         static final Set<String> ZONES = new HashSet<>(Set.of("eu", "us"));
         static final List<String> HOSTS = new ArrayList<>(List.of("home"));
         static final int[] SLOT = {0};
+        static final List<Limit> LIMITS = List.of(new Limit());
         static volatile ExecutorService pool = Executors.newSingleThreadExecutor();
 
         static Map<String, String> entries() {
@@ -58,6 +63,7 @@ final class CheckEffectsTest extends ImportFixture {
                     Map.copyOf(ENTRIES),
                     List.copyOf(HOSTS),
                     SLOT[0],
+                    LIMITS.get(0).size,
                     pool,
                     pool.isShutdown(),
                     Mode.FAST.limit,
@@ -126,6 +132,13 @@ final class CheckEffectsTest extends ImportFixture {
         }
     }
 
+    @ConfigurationProperties("shop.each")
+    static class IntoEachElement {
+        void setValue(int value) {
+            Shared.LIMITS.forEach(limit -> limit.size = value);
+        }
+    }
+
     @ConfigurationProperties("shop.system")
     static class IntoTheSystem {
         void setValue(String value) {
@@ -171,6 +184,7 @@ final class CheckEffectsTest extends ImportFixture {
         SetsTheZone.class,
         IntoAnEnum.class,
         IntoAnArray.class,
+        IntoEachElement.class,
         IntoTheSystem.class,
         WithASharedDefault.class,
         CreatesADirectory.class,
@@ -184,7 +198,7 @@ final class CheckEffectsTest extends ImportFixture {
         start(Shop.class, IMPORT);
         List<Object> before = Shared.inUse();
 
-        for (String object : "map scoped outer.inner record pool zone enum array system default".split(" ", -1)) {
+        for (String object : "map scoped outer.inner record pool zone enum array each system default".split(" ", -1)) {
             ConfigCheck check = prices.check(set(object + ".value", "7"));
 
             assertThat(Shared.inUse()).as(object).isEqualTo(before);

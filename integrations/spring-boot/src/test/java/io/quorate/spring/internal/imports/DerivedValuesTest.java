@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.support.Gate;
 import java.text.DecimalFormat;
+import java.text.NumberFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -13,8 +15,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
+import org.springframework.util.Assert;
 
 /** Values that a copy of the fields could leave stale, although the status is clean. */
 @Gate
@@ -40,6 +46,83 @@ final class DerivedValuesTest extends ImportFixture {
         start(Formats.class, IMPORT);
 
         assertThat(apply(set("pattern", "0.000")).restartKeys()).containsExactly("pattern");
+    }
+
+    @ConfigurationProperties("shop")
+    static class Percent {
+        String text = "";
+
+        void setDigits(int digits) {
+            NumberFormat format = NumberFormat.getPercentInstance(Locale.ROOT);
+            Assert.isTrue(digits < 9, "too many digits");
+            format.setMinimumFractionDigits(digits);
+            text = format.format(0.5);
+        }
+    }
+
+    @Test
+    void setterThatAdjustsANewFormatIsChecked() throws InterruptedException {
+        start(Percent.class, IMPORT);
+
+        assertRefused(set("digits", "9"), "too many digits");
+    }
+
+    @ConfigurationProperties("shop")
+    static class Source {
+        private int size = 1;
+
+        int getSize() {
+            return size;
+        }
+
+        void setSize(int size) {
+            this.size = size;
+        }
+    }
+
+    @Import(Source.class)
+    static class Factory {
+        @Bean
+        @ConfigurationProperties("copy")
+        Source copy(@Qualifier("io.quorate.spring.internal.imports.DerivedValuesTest$Source") Source original) {
+            Source copy = new Source();
+            copy.setSize(original.getSize());
+            return copy;
+        }
+    }
+
+    @Test
+    void keyThatAFactoryMethodCopiesIsNamed() throws InterruptedException {
+        start(Factory.class, IMPORT);
+
+        assertThat(apply(set("size", "2")).restartKeys()).containsExactly("size");
+    }
+
+    static final class Range {
+        int max;
+
+        Range(int max) {
+            this.max = max;
+        }
+    }
+
+    @ConfigurationProperties("shop")
+    static class WithARange {
+        @Nullable
+        Range range;
+
+        void setRange(Range range) {
+            this.range = range;
+        }
+    }
+
+    @Test
+    void nestedObjectFromAConstructorIsReplaced() throws InterruptedException {
+        prices.publish(set("range.max", "1"));
+        WithARange bean = start(WithARange.class, IMPORT).getBean(WithARange.class);
+
+        assertThat(apply(set("range.max", "2")).restartKeys()).isEmpty();
+        assertThat(bean.range).extracting("max").isEqualTo(2);
     }
 
     static final class User {
