@@ -52,25 +52,18 @@ final class Site {
 
     private static final JsonMapper JSON = JsonMapper.shared();
 
-    private static final Map<String, String> FILES = Map.of(
-            "/",
-            "text/html",
-            "/app.js",
-            "text/javascript",
-            "/config.js",
-            "text/javascript",
-            "/parts.js",
-            "text/javascript",
-            "/sections.js",
-            "text/javascript",
-            "/style.css",
-            "text/css",
-            "/icon.svg",
-            "image/svg+xml",
-            "/preact.mjs",
-            "text/javascript",
-            "/htm.mjs",
-            "text/javascript");
+    private static final Map<String, String> FILES = Map.ofEntries(
+            Map.entry("/", "text/html"),
+            Map.entry("/app.js", "text/javascript"),
+            Map.entry("/config.js", "text/javascript"),
+            Map.entry("/parts.js", "text/javascript"),
+            Map.entry("/sections.js", "text/javascript"),
+            Map.entry("/style.css", "text/css"),
+            Map.entry("/config.css", "text/css"),
+            Map.entry("/icon.svg", "image/svg+xml"),
+            Map.entry("/preact.mjs", "text/javascript"),
+            Map.entry("/htm.mjs", "text/javascript"),
+            Map.entry("/diff3.mjs", "text/javascript"));
 
     /** Any port is accepted, because a tunnel has its own. DNS rebinding needs a name that the attacker controls. */
     private static final Pattern LOOPBACK = Pattern.compile("(?i)(localhost|127\\.0\\.0\\.1|\\[::1])(:[0-9]{1,5})?");
