@@ -15,15 +15,16 @@ const STALE_MILLIS = 1000;
 const SILENT_SECONDS = 3;
 
 const state = {
-  answer: null, answered: 0, failure: null, asked: 0, waitingSince: null,
+  hash: location.hash, answer: null, answered: 0, failure: null, asked: 0, waitingSince: null,
   dialog: null, config: null, opener: null, notices: [], section: null, panel: null,
 };
 const history = new Map();
 
 // ---- what the page shows is in its address, so that it can be pasted into a chat
 
+/** Reads the address that the page has accepted. The browser's is ahead of it until `navigate` has run. */
 function place() {
-  const parameters = new URLSearchParams(location.hash.slice(1));
+  const parameters = new URLSearchParams(state.hash.slice(1));
   const section = parameters.get('section');
   return {
     section: SECTIONS[section] ? section : 'LOCK',
@@ -36,10 +37,15 @@ function place() {
 
 const address = (values) => '#' + new URLSearchParams(Object.entries(values).filter(([, value]) => value));
 
+function replaceAddress(hash) {
+  state.hash = hash;
+  window.history.replaceState(null, '', hash);
+}
+
 function go(change, replace) {
   const next = address({ ...place(), ...change });
   if (replace) {
-    window.history.replaceState(null, '', next);
+    replaceAddress(next);
     refresh();
   } else {
     location.hash = next;
@@ -48,10 +54,24 @@ function go(change, replace) {
 
 /** Moves the token for actions out of the address, so that a pasted link does not contain it. */
 function keepToken() {
-  const given = new URLSearchParams(location.hash.slice(1)).get('token');
+  const given = new URLSearchParams(state.hash.slice(1)).get('token');
   if (!given) return;
   sessionStorage.setItem('token', given);
-  window.history.replaceState(null, '', address(place()));
+  replaceAddress(address(place()));
+}
+
+const hasUnsavedEdits = () => document.querySelector('[data-unsaved]') !== null;
+
+/** Follows a link, Back or Forward. A dialog belongs to the place where it was opened, so it closes. */
+function navigate() {
+  if (location.hash === state.hash) return;
+  if (hasUnsavedEdits() && !confirm('Leave the editor and discard your unsaved edits?')) {
+    window.history.pushState(null, '', state.hash);
+    return;
+  }
+  if (state.dialog || state.config) close();
+  state.hash = location.hash;
+  refresh();
 }
 
 // ---- questions to the server
@@ -367,7 +387,8 @@ function draw() {
   }
 }
 
-addEventListener('hashchange', refresh);
+addEventListener('hashchange', navigate);
+addEventListener('beforeunload', (e) => hasUnsavedEdits() && e.preventDefault());
 addEventListener('keydown', (e) => {
   if (state.config) return;
   const typing = e.target.matches('input') || state.dialog;
