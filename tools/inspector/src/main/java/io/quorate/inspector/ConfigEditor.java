@@ -7,9 +7,13 @@ import io.quorate.Admin;
 import io.quorate.Bytes;
 import io.quorate.Quorate;
 import io.quorate.config.ConfigCheck;
+import io.quorate.config.ConfigEntries;
 import io.quorate.config.ConfigPublisher;
+import io.quorate.config.ConfigPublisher.Canary;
+import io.quorate.config.ConfigPublisher.Content;
 import io.quorate.config.ConfigPublisher.Publication;
 import io.quorate.config.ConfigUpdate;
+import io.quorate.config.InvalidConfigException;
 import io.quorate.config.Rollout;
 import io.quorate.config.UpdateParts;
 import io.quorate.internal.Durations;
@@ -31,6 +35,9 @@ import java.util.Set;
  * {@code instance:SESSION} or a {@code percent} make it a canary, which only some instances get. Fields {@code stages}
  * and {@code bake} make it a rollout, which widens a canary and waits for the bake time at each stage.
  *
+ * <p>The field {@code canary} states the {@linkplain #versionOf version} of the canary that the operator has seen, and
+ * is empty if there was none. An order is refused if its {@code base} or its {@code canary} is out of date.
+ *
  * <p>In a <i>check</i>, the application's running instances answer whether they accept the change, and name its
  * <i>restart keys</i>, which only a restart applies. No answer may let an operator test a guess of a secret value.
  */
@@ -38,6 +45,8 @@ final class ConfigEditor {
 
     /** The most reasons of a check, and the most keys in a list about an instance, that the page shows. */
     static final int MAX_LISTED = 20;
+
+    private static final String NO_CHANGE = "nothing would change: these values are published already";
 
     private final Quorate quorate;
     private final Rollouts rollouts;
@@ -56,13 +65,30 @@ final class ConfigEditor {
         return "publish".equals(order.get("action"));
     }
 
+    /** Identifies a canary and its instances. A rollout adds instances by itself, so its version leaves them out. */
+    static String versionOf(Canary canary) {
+        return canary.revision() + ":"
+                + (canary.isRollout()
+                        ? "rollout"
+                        : canary.instances().stream()
+                                .map(Object::toString)
+                                .sorted()
+                                .toList()
+                                .hashCode());
+    }
+
     /** Returns the answers of the instances, which contain no values. */
     Map<String, Object> check(Map<String, String> order) throws InterruptedException {
         return checks.run(() -> {
             // Fails for mistyped stages.
             plan(order);
-            ConfigCheck check = publisher(order).check(update(order));
+            ConfigUpdate update = update(order);
+            Optional<Canary> canary = requireSeenCanary(order);
+            ConfigCheck check = publisher(order).check(update);
             boolean hidesRestart = setsHiddenValue(order, check);
+            if (canary.isEmpty() && keepsAllValues(order, update) && !hidesRestart) {
+                throw new IllegalArgumentException(NO_CHANGE);
+            }
             return Map.of(
                     "reasons", listed(check.reasons()),
                     "hidesRestart", hidesRestart,
@@ -90,6 +116,10 @@ final class ConfigEditor {
             update = isForced ? update.force() : update;
             String remark = (isForced ? " by force" : "") + (purpose.isEmpty() ? "" : " (" + purpose + ")");
             Optional<Rollout> plan = plan(order);
+            Optional<Canary> canary = requireSeenCanary(order);
+            if (canary.isEmpty() && keepsAllValues(order, update) && !setsHiddenValue(order, update)) {
+                throw new IllegalArgumentException(NO_CHANGE);
+            }
             if (plan.isPresent()) {
                 requireNoHiddenValue(order, update);
                 rollouts.begin(ConfigPublisher.of(admin, name), update, plan.get(), options.configCheckTimeout());
@@ -98,6 +128,10 @@ final class ConfigEditor {
             Publication done = ConfigPublisher.of(admin, name).publish(update);
             boolean isCanary =
                     order.containsKey("percent") || !names(order, "instance:").isEmpty();
+            if (isCanary && canary.isPresent() && isUnchanged(order, canary.get(), done)) {
+                throw new IllegalArgumentException(
+                        "nothing has changed: these instances run canary " + done.revision() + " already");
+            }
             return "published " + (isCanary ? "canary " : "revision ") + done.revision() + " of " + name + remark;
         });
     }
@@ -106,9 +140,7 @@ final class ConfigEditor {
     String withdraw(Admin admin, Map<String, String> order) throws InterruptedException {
         ConfigPublisher publisher = ConfigPublisher.of(admin, required(order, "name"));
         long revision = number(order, "revision");
-        if (publisher
-                        .status()
-                        .canary()
+        if (requireSeenCanary(order)
                         .filter(canary -> canary.revision() == revision)
                         .isEmpty()
                 || !publisher.withdrawCanary()) {
@@ -120,6 +152,52 @@ final class ConfigEditor {
 
     private ConfigPublisher publisher(Map<String, String> order) {
         return quorate.configPublisher(required(order, "name"));
+    }
+
+    /** Returns the running canary, or refuses an order that states another one. */
+    private Optional<Canary> requireSeenCanary(Map<String, String> order) throws InterruptedException {
+        Optional<Canary> canary = publisher(order).status().canary();
+        String version = canary.map(ConfigEditor::versionOf).orElse("");
+        if (!order.getOrDefault("canary", version).equals(version)) {
+            throw new IllegalArgumentException(
+                    canary.map(running -> "canary " + running.revision() + " has begun or changed its instances")
+                                    .orElse("the canary has ended")
+                            + " in the meantime; look at the configuration again");
+        }
+        return canary;
+    }
+
+    /** Returns whether a promotion to some instances has chosen those that had the canary before. */
+    private boolean isUnchanged(Map<String, String> order, Canary before, Publication done)
+            throws InterruptedException {
+        return done.revision() == before.revision()
+                && publisher(order)
+                        .status()
+                        .canary()
+                        .map(ConfigEditor::versionOf)
+                        .equals(Optional.of(versionOf(before)));
+    }
+
+    /**
+     * Returns whether an edit or a rollback results in the published values. The operator must not learn this about an
+     * edit that sets a hidden value, because it would confirm the guess of a secret.
+     */
+    private boolean keepsAllValues(Map<String, String> order, ConfigUpdate update) throws InterruptedException {
+        UpdateParts parts = UpdateParts.of(update);
+        try {
+            Content published = publisher(order).read();
+            ConfigEntries base = isEdit(order)
+                    ? published.entries()
+                    : publisher(order)
+                            .diff(published.revision(), parts.baseRevision())
+                            .to()
+                            .entries();
+            return parts.expectedRevision().orElse(published.revision()) == published.revision()
+                    && parts.applyTo(base).equals(published.entries());
+        } catch (InvalidConfigException e) {
+            // A rollback may replace a damaged revision. The publisher reports any other fault of the update.
+            return false;
+        }
     }
 
     private static Optional<Rollout> plan(Map<String, String> order) {
@@ -147,12 +225,16 @@ final class ConfigEditor {
                                 .isPresent());
     }
 
+    private boolean setsHiddenValue(Map<String, String> order, ConfigUpdate update) throws InterruptedException {
+        return isEdit(order) && setsHiddenValue(order, publisher(order).check(update));
+    }
+
     /**
      * Refuses the rollout of an edit that sets a hidden value. A rollout with restart keys is refused, and a value
      * equal to the secret has none. So the start of the rollout would confirm a guess.
      */
     private void requireNoHiddenValue(Map<String, String> order, ConfigUpdate update) throws InterruptedException {
-        if (isEdit(order) && setsHiddenValue(order, publisher(order).check(update))) {
+        if (setsHiddenValue(order, update)) {
             throw new IllegalArgumentException("the page rolls out only values that all instances let it show;"
                     + " publish a canary, or use the command line");
         }

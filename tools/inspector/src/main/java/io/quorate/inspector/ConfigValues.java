@@ -57,7 +57,7 @@ final class ConfigValues {
                 publisher.check(ConfigUpdate.replaceAll(entries).checkWithin(options.configCheckTimeout())));
     }
 
-    private static void addColumn(
+    private void addColumn(
             Map<String, Map<String, Object>> rows, String column, ConfigEntries entries, ValueMask mask) {
         for (Map.Entry<String, Map<String, Object>> row : rows.entrySet()) {
             Bytes value = entries.asMap().get(row.getKey());
@@ -65,9 +65,20 @@ final class ConfigValues {
                 continue;
             }
             Map<String, String> cell = mask.reasonToHide(row.getKey(), value)
-                    .map(reason -> Map.of("hidden", reason))
+                    .map(reason -> hiddenCell(row.getKey(), value, reason))
                     .orElseGet(() -> Map.of("value", value.utf8()));
             row.getValue().put(column, cell);
         }
+    }
+
+    /** Adds the byte order mark and the first line end of a document, which the editor gives to its replacement. */
+    private Map<String, String> hiddenCell(String key, Bytes value, String reason) {
+        if (!options.configValues() || !key.equals(ConfigEntries.DOCUMENT)) {
+            return Map.of("hidden", reason);
+        }
+        String text = value.utf8();
+        String mark = text.startsWith("\uFEFF") ? "\uFEFF" : "";
+        boolean isCrlf = text.startsWith("\r\n", text.indexOf('\n') - 1);
+        return Map.of("hidden", reason, "lineEnds", mark + (isCrlf ? "\r\n" : "\n"));
     }
 }

@@ -110,6 +110,7 @@ final class Configs extends Section<Status> {
                                 .limit(MOST)
                                 .map(Object::toString)
                                 .toList(),
+                "version", ConfigEditor.versionOf(canary),
                 "isRollout", canary.isRollout(),
                 "author", canary.author(),
                 "reason", canary.comment());

@@ -2,8 +2,10 @@ package io.quorate.inspector;
 
 import io.quorate.Bytes;
 import io.quorate.config.ConfigCheck;
+import io.quorate.config.ConfigEntries;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -59,8 +61,11 @@ record ValueMask(Set<String> plainKeys, String otherwise) {
         if (text.indexOf(0) >= 0 || !Bytes.utf8(text).equals(value)) {
             return Optional.of("it is not text in UTF-8");
         }
-        return CREDENTIAL_INSIDE.matcher(text).find()
-                ? Optional.of("it seems to contain a credential")
-                : Optional.empty();
+        Matcher credential = CREDENTIAL_INSIDE.matcher(text);
+        if (!credential.find()) {
+            return Optional.empty();
+        }
+        String place = key.equals(ConfigEntries.DOCUMENT) ? DocumentPlace.describe(text, credential.start()) : "it";
+        return Optional.of(place + " seems to contain a credential");
     }
 }

@@ -1,4 +1,5 @@
 import { Component, createRef } from './preact.mjs';
+import { LCS, diff3Merge } from './diff3.mjs';
 import { html, Badge, ON_ITS_WAY, confirmation, plural, post, spelled, time } from './parts.js';
 
 const DOCUMENT = 'document';
@@ -12,6 +13,9 @@ function nameOf(session, watchers) {
   if (owner === undefined) return session;
   return watchers.some((each) => each.owner === owner && each.session !== session) ? `${owner} (${session})` : owner;
 }
+
+/** Returns the version of the canary that the page shows. The server refuses an order that states another one. */
+const seenCanary = (item) => item.canary?.version ?? '';
 
 // ---- the drawer
 
@@ -37,6 +41,7 @@ function Canary({ item, act, view }) {
   const what = (isRollout ? 'the rollout of ' : 'canary ') + revision;
   const text = 'Its instances return to the published revision.';
   const show = (task) => view({ item, revision, base: item.revision, ...task });
+  const withdrawal = { action: 'withdraw', name: item.name, revision, canary: seenCanary(item) };
   const names = sessions.map((session) => nameOf(session, item.watchers));
   return html`<h3>${isRollout ? 'Rollout' : 'Canary'}</h3>
     <p><${Badge}>${revision}<//> ${reason || 'no reason given'}
@@ -46,7 +51,7 @@ function Canary({ item, act, view }) {
       ${act && !isRollout && html`
         <button onClick=${() => show({ action: 'promote', title: 'Promote ' + what })}>Promote</button>`}
       ${act && html`<button class="danger"
-        onClick=${() => act({ action: 'withdraw', name: item.name, revision, title: 'Withdraw ' + what, text })}>
+        onClick=${() => act({ ...withdrawal, title: 'Withdraw ' + what, text })}>
         Withdraw</button>`}
     </div>`;
 }
@@ -86,6 +91,26 @@ export function ConfigDetails({ item, act, view, values }) {
     ${omitted(item.keyCount - item.keys.length)}`;
 }
 
+// ---- line ends
+
+const BOM = '\ufeff';
+const LINE_END = /\r\n?|\n/g;
+
+/** Returns a stored text as the editor shows it. A text field turns each line end into a line feed. */
+const editable = (text) => (text.startsWith(BOM) ? text.slice(1) : text).replace(LINE_END, '\n');
+
+/** Gives an edited text the byte order mark and the line ends of the original. A new line ends like the first one. */
+function storable(text, original) {
+  const ends = original.match(LINE_END) ?? [];
+  const lines = text.split('\n');
+  const kept = new Map();
+  for (let match = LCS(lines, editable(original).split('\n')); match; match = match.chain) {
+    kept.set(match.buffer1index, ends[match.buffer2index]);
+  }
+  const ended = lines.map((line, i) => (i === lines.length - 1 ? line : line + (kept.get(i) ?? ends[0] ?? '\n')));
+  return (original.startsWith(BOM) && !text.startsWith(BOM) ? BOM : '') + ended.join('');
+}
+
 // ---- values and differences
 
 /** Returns the positions of the lines that the other text does not have in this order. */
@@ -116,8 +141,8 @@ class Lines extends Component {
   }
 
   render({ text, other, mark }) {
-    const lines = text.split(/\r?\n/);
-    const changed = mark ? changedLines(lines, other?.split(/\r?\n/) ?? []) : new Set();
+    const lines = editable(text).split('\n');
+    const changed = mark ? changedLines(lines, other === undefined ? [] : editable(other).split('\n')) : new Set();
     return html`<pre>${lines.map((line, i) => html`${changed.has(i) ? html`<${mark}>${line}<//>` : line}${'\n'}`)}</pre>`;
   }
 }
@@ -130,11 +155,13 @@ function Value({ cell, other, mark }) {
 function Values({ rows, base, revision }) {
   if (rows.length === 0) return html`<p class="note">${base ? 'Both revisions have the same values.' : 'It has no keys.'}</p>`;
   return html`<div class=${'values ' + (base ? '' : 'single')}>
-    <div class="soft"><span>Key</span>${base && html`<span>Revision ${base}</span>`}<span>Revision ${revision}</span></div>
+    <div class="soft heads"><span>Key</span>${base && html`<span>Revision ${base}</span>`}
+      <span>Revision ${revision}</span></div>
     ${rows.map(({ key, before, after }) => html`<div key=${key}>
       <span><code>${key}</code> ${base && html`<${Badge}>${!before ? 'added' : !after ? 'removed' : 'changed'}<//>`}</span>
-      ${base && html`<${Value} cell=${before} other=${after} mark="del" />`}
-      <${Value} cell=${after} other=${before} mark=${base && 'ins'} /></div>`)}
+      ${base && html`<div data-revision=${base}><${Value} cell=${before} other=${after} mark="del" /></div>`}
+      <div data-revision=${base && revision}>
+        <${Value} cell=${after} other=${before} mark=${base && 'ins'} /></div></div>`)}
   </div>`;
 }
 
@@ -142,27 +169,27 @@ function Values({ rows, base, revision }) {
 
 const isChanged = (row) => (row.stored ? row.removed || row.text !== undefined : row.key !== '' || row.text !== '');
 
-/** Returns the rows of a revision with the changes that the operator has made to another one. */
-function rebase(loaded, earlier) {
-  const changes = earlier.filter(isChanged);
-  const rows = loaded.map(({ key, after }) => ({ ...changes.findLast((row) => row.key === key), key, stored: after }));
-  const added = changes.filter((row) => !row.removed && !loaded.some(({ key }) => key === row.key));
-  return [...rows, ...added.map((row) => ({ ...row, stored: undefined }))];
-}
-
 function Option({ checked, onChange, children }) {
   return html`<label class="option"><input type="checkbox" checked=${!!checked} onInput=${(e) => onChange(e.target.checked)} />${children}</label>`;
 }
 
 function EditorRow({ row, onChange, onDrop }) {
   const { key, stored, removed } = row;
-  const original = stored && (stored.value ?? '');
+  const original = stored && editable(stored.value ?? '');
   const text = row.text ?? original;
+  const locked = hasClash(row);
+  // An operator ends a password with Enter out of habit, and would not see the line break.
+  const ignoresEnter = key !== DOCUMENT && !original?.includes('\n');
+  const onKeyDown = (e) => {
+    if (ignoresEnter && e.key === 'Enter' && !e.shiftKey && !e.isComposing) e.preventDefault();
+  };
   return html`<div class=${isChanged(row) ? 'changed' : ''}>
     ${stored ? html`<code>${key}</code>` : html`
-      <input aria-label="New key" required autocomplete="off" value=${key} onInput=${(e) => onChange({ key: e.target.value })} />`}
+      <input aria-label="New key" required autocomplete="off" readonly=${locked} value=${key}
+        onInput=${(e) => onChange({ key: e.target.value })} />`}
     <div>
       ${!removed && html`<textarea aria-label=${'Value of ' + key} autocomplete="off" value=${text}
+        readonly=${locked} onKeyDown=${onKeyDown} title=${ignoresEnter ? 'Shift+Enter starts a new line' : undefined}
         rows=${Math.min(16, Math.max(key === DOCUMENT ? 8 : 1, text.split('\n').length))}
         placeholder=${stored?.hidden ? 'Type to overwrite, or leave empty to keep' : ''}
         onInput=${(e) => onChange({ text: e.target.value === original ? undefined : e.target.value })} />`}
@@ -173,7 +200,8 @@ function EditorRow({ row, onChange, onDrop }) {
             <input name="paths" placeholder="pool/maxIdle" value=${row.paths ?? ''} onInput=${(e) => onChange({ paths: e.target.value })} /></label>`
         : !stored && html`<${Option} checked=${row.later} onChange=${(later) => onChange({ later })}>For a later release<//>`}
     </div>
-    <button type="button" onClick=${() => (stored ? onChange({ removed: !removed }) : onDrop())}>${removed ? 'Keep' : 'Remove'}</button>
+    <button type="button" disabled=${locked}
+      onClick=${() => (stored ? onChange({ removed: !removed }) : onDrop())}>${removed ? 'Keep' : 'Remove'}</button>
   </div>`;
 }
 
@@ -194,11 +222,125 @@ function fieldsOf(rows) {
     const field = (row.removed ? 'remove:' : 'set:') + key;
     const repeated = !row.stored && rows.some((other) => other !== row && !other.removed && other.key.trim() === key);
     if (repeated) throw new Error('The key ' + key + ' is there twice. Remove one of them.');
-    fields[field] = row.removed ? '' : row.text;
+    fields[field] = row.removed ? '' : storable(row.text, row.stored?.value ?? row.stored?.lineEnds ?? '');
     const later = key === DOCUMENT ? (row.paths ?? '').split(',').map((path) => path.trim()) : [row.later && key];
     later.filter(Boolean).forEach((path) => (fields['later:' + path] = ''));
   }
+  if (Object.keys(fields).length === 0) throw new Error('Nothing would change: these values are published already.');
   return fields;
+}
+
+// ---- merging: a row has a `clash` of its whole value, or `parts` of which some have `theirs` besides their `lines`
+
+const hasClash = (row) => Boolean(row.clash || row.parts);
+
+/** Returns the same string for all spellings that the server stores as one key, such as `a.b`, `a/b` and `a[b]`. */
+const pathOf = (key) => key.trim().match(/(?<=\[)[^\]]*(?=])|[^./[\]]+/g)?.join('\n');
+
+/** Merges changes of neighbouring lines, which diff3 reports as one conflict, unless they add or remove lines. */
+function neighbours({ a: mine, o: base, b: theirs }) {
+  const isMergeable = mine.length === base.length && theirs.length === base.length
+    && base.every((line, i) => mine[i] === line || theirs[i] === line || mine[i] === theirs[i]);
+  if (!isMergeable) return { lines: mine, theirs };
+  return { lines: base.map((line, i) => (mine[i] === line ? theirs[i] : mine[i])) };
+}
+
+function mergeLines(...texts) {
+  const regions = diff3Merge(...texts.map((text) => text.split('\n')));
+  return regions.map(({ ok, conflict }) => (ok ? { lines: ok } : neighbours(conflict)));
+}
+
+/** Returns the row with the text of these parts. It keeps the parts until the operator has decided each clash. */
+function withParts(row, parts) {
+  const text = parts.flatMap((part) => part.lines).join('\n');
+  return {
+    ...row,
+    text: text === editable(row.stored.value) ? undefined : text,
+    parts: parts.some((part) => part.theirs) ? parts : undefined,
+  };
+}
+
+/** Merges a changed row with its `stored` cell. The operator began with the cell `before`, if the key had one. */
+function merge(row, before, mayDiffer) {
+  const { key, stored, text, removed } = row;
+  const isHidden = before?.hidden || stored.hidden;
+  if (before && (isHidden ? !mayDiffer(key) : before.value === stored.value)) return row;
+  if (!removed && !stored.hidden && text === editable(stored.value)) return { key, stored };
+  if (removed || !before || isHidden) return { ...row, clash: { isHidden } };
+  return withParts(row, mergeLines(text, editable(before.value), editable(stored.value)));
+}
+
+/** Returns the rows of a revision with the changes that the operator has made to another one. */
+function rebase(loaded, earlier, mayDiffer) {
+  const before = new Map(earlier.filter((row) => row.stored).map((row) => [row.key, row.stored]));
+  const changes = earlier.filter(isChanged);
+  const rest = new Set(changes.filter((row) => !row.removed));
+  const rows = loaded.map(({ key, after: stored }) => {
+    const mine = changes.findLast((row) => (before.has(key) ? row.key === key : pathOf(row.key) === pathOf(key)));
+    rest.delete(mine);
+    return mine ? merge({ ...mine, key, stored }, before.get(key), mayDiffer) : { key, stored };
+  });
+  const added = (row) => ({ ...row, stored: undefined, clash: row.stored && { isHidden: row.stored.hidden } });
+  return [...rows, ...[...rest].map(added)];
+}
+
+/**
+ * Returns a test of whether a key differs between two revisions, which only the server knows for a hidden value. Each
+ * key may differ if the server cannot say, for example because the history has lost the older revision.
+ */
+async function differences(name, base, revision) {
+  const answer = await post('api/config/values', { name, base, revision }).catch(() => null);
+  return (key) => !answer || answer.omitted > 0 || answer.rows.some((row) => row.key === key);
+}
+
+/** Returns the clashes of a row, each with the rows that replace it for either decision. */
+function clashesOf(row) {
+  const { key, stored, clash, parts = [] } = row;
+  if (clash) {
+    const mine = row.removed ? undefined : clash.isHidden ? { hidden: 'see the field above' } : { value: row.text };
+    const keep = () => [{ ...row, clash: undefined }];
+    return [{ title: key, isWhole: true, mine, theirs: stored, keep, take: () => (stored ? [{ key, stored }] : []) }];
+  }
+  return parts.flatMap((part, i) => {
+    if (!part.theirs) return [];
+    const line = parts.slice(0, i).reduce((sum, each) => sum + each.lines.length, 1);
+    const choose = (lines) => () => [withParts(row, parts.map((each) => (each === part ? { lines } : each)))];
+    return [{
+      title: parts.length > 1 ? `${key}, line ${line}` : key,
+      mine: part.lines.length > 0 ? { value: part.lines.join('\n') } : undefined,
+      theirs: part.theirs.length > 0 ? { value: part.theirs.join('\n') } : undefined,
+      keep: choose(part.lines),
+      take: choose(part.theirs),
+    }];
+  });
+}
+
+const reveal = (element) => element?.scrollIntoView({ block: 'nearest' });
+
+function Clashes({ rows, base, onChange }) {
+  const side = (cell) => (cell ? html`<${Value} cell=${cell} />` : html`<span class="soft small">removed</span>`);
+  const decide = (row, decision) => () => onChange(rows.flatMap((each) => (each === row ? decision() : [each])));
+  return html`<section class="clashes" role="alert" ref=${reveal}>
+    <p class="reason">Your edit clashes with revision ${base}. Choose what to keep.</p>
+    ${rows.flatMap((row) => clashesOf(row).map(({ title, isWhole, mine, theirs, keep, take }) => html`
+      <div class="clash" key=${title}>
+        <code>${title}</code>
+        <div class="pair">
+          <div><button type="button" onClick=${decide(row, keep)}>Keep mine</button>${side(mine)}</div>
+          <div><button type="button" onClick=${decide(row, take)}>Take theirs</button>${side(theirs)}</div>
+        </div>
+        ${isWhole && html`<p class="soft small">The page cannot merge these. Your choice replaces the whole value.</p>`}
+      </div>`))}
+  </section>`;
+}
+
+// ---- the dialog
+
+/** Shows the canary that an action would end or promote, or that is in its way. */
+function CanaryNote({ canary: { revision, sessions, reason, author }, watchers, ends }) {
+  const names = sessions.map((session) => nameOf(session, watchers)).join(', ');
+  return html`<p class="note">${ends ? `This also ends canary ${revision}. It` : 'Canary ' + revision} runs on ${names}.
+    <span class="soft small">${reason || 'no reason given'} · ${author || 'unknown'}</span></p>`;
 }
 
 function Target({ action, watchers, target, instances, percent, stages, bake, onChange }) {
@@ -266,6 +408,10 @@ export class ConfigDialog extends Component {
     return this.props.action === 'publish';
   }
 
+  get isUnsaved() {
+    return this.isEditor && Boolean(this.state.rows?.some((row) => isChanged(row) || hasClash(row)));
+  }
+
   /** Runs one request at a time. The fields are disabled meanwhile, so an answer always belongs to the input. */
   async request(work, sending = false) {
     // The state changes only with the next drawing, which a second click may precede.
@@ -284,16 +430,19 @@ export class ConfigDialog extends Component {
     const { item: { name }, revision } = this.props;
     this.request(async () => {
       const answer = await post('api/config/values', this.isEditor ? { name, revision: base } : { name, revision, base });
-      return { base, omitted: answer.omitted, rows: this.isEditor ? rebase(answer.rows, this.state.rows ?? []) : answer.rows };
+      if (!this.isEditor) return { base, omitted: answer.omitted, rows: answer.rows };
+      const earlier = this.state.rows ?? [];
+      const mayDiffer = earlier.some(isChanged) && (await differences(name, this.state.base, base));
+      return { base, omitted: answer.omitted, rows: rebase(answer.rows, earlier, mayDiffer) };
     });
   }
 
-  order() {
+  order(canary) {
     const { item: { name }, action, revision } = this.props;
     const { base, rows, target, instances, percent, stages, bake } = this.state;
     if (target === 'named' && instances.length === 0) throw new Error('Choose at least one instance for the canary.');
     return {
-      action, name, revision, base,
+      action, name, revision, base, canary,
       ...(this.isEditor && fieldsOf(rows)),
       ...(target === 'named' && Object.fromEntries(instances.map((session) => ['instance:' + session, '']))),
       ...(target === 'share' && { percent }),
@@ -303,24 +452,36 @@ export class ConfigDialog extends Component {
 
   change = (change) => this.setState({ ...change, check: null, force: false, error: null });
 
-  check = () => this.request(async () => ({ check: await post('api/config/check', this.order()) }));
+  /** The button that had the focus is gone after a decision. */
+  decide = (rows) => {
+    this.change({ rows });
+    this.dialog.current.focus({ preventScroll: true });
+  };
+
+  check = () => this.request(async () => {
+    const canary = seenCanary(this.props.item);
+    return { check: { ...(await post('api/config/check', this.order(canary))), canary } };
+  });
 
   publish = (event) => {
     event.preventDefault();
-    const { operator, reason, confirmed, force } = this.state;
+    const { operator, reason, confirmed, force, check } = this.state;
     const { item, onSend } = this.props;
-    this.request(async () => onSend({ ...this.order(), operator, reason, confirmed: confirmation(confirmed, item.name), force }), true);
+    const fields = { operator, reason, confirmed: confirmation(confirmed, item.name), force };
+    this.request(async () => onSend({ ...this.order(check.canary), ...fields }), true);
   };
 
   /** The escape key must not discard edits that are not sent yet. */
   closed = () => {
-    const { rows, sending } = this.state;
-    if (this.isEditor && !sending && rows?.some(isChanged)) this.dialog.current?.showModal();
+    if (this.isUnsaved && !this.state.sending) this.dialog.current?.showModal();
     else if (this.dialog.current) this.props.onClose();
   };
 
   render({ item, action, revision, title, onClose }, state) {
-    const { rows, base, check, busy, sending, error, force } = state;
+    const { rows, base, busy, sending, error, force } = state;
+    const canaryChanged = state.check && state.check.canary !== seenCanary(item);
+    const check = canaryChanged ? null : state.check;
+    const clashes = this.isEditor && rows?.some(hasClash);
     const outdated = action && rows && !busy && base !== item.revision;
     const refused = check && check.reasons.length > 0;
     const inStages = state.target === 'stages';
@@ -328,7 +489,8 @@ export class ConfigDialog extends Component {
       && 'The page rolls out only values that all instances let it show. Publish a canary, or use the command line.';
     const blocked = !check || outdated || obstacle || (refused && !force);
     const field = (name) => ({ name, required: true, autocomplete: 'off', value: state[name], onInput: (e) => this.setState({ [name]: e.target.value }) });
-    return html`<dialog class="config" ref=${this.dialog} aria-label=${title} tabindex="-1" onClose=${this.closed}>
+    return html`<dialog class="config" ref=${this.dialog} aria-label=${title} tabindex="-1" onClose=${this.closed}
+      data-unsaved=${this.isUnsaved ? '' : undefined}>
       <form onSubmit=${this.publish} spellcheck=${false}>
         <h2>${item.name} · ${title}</h2>
         <p class="place">${this.props.place}</p>
@@ -346,16 +508,22 @@ export class ConfigDialog extends Component {
             <div class="pair"><label>Reason, for the history <input ...${field('reason')} maxlength="200" /></label>
               <label><span>Type <code>${spelled(item.name)}</code> to confirm</span> <input ...${field('confirmed')} /></label></div>`}
         </fieldset>`}
-        ${item.canary && (action === 'rollback' || (this.isEditor && force)) && html`<p class="note">This also ends canary ${item.canary.revision}.</p>`}
+        ${item.canary && action && html`<${CanaryNote} canary=${item.canary} watchers=${item.watchers}
+          ends=${action === 'rollback' || (this.isEditor && check && force)} />`}
+        ${canaryChanged && html`
+          <p class="reason" role="alert">The canary has changed since the check. Check again.</p>`}
         ${outdated && html`<p class="note line">Revision ${item.revision} was published in the meantime.
-          <button type="button" onClick=${() => this.load(item.revision)}>Continue from it</button></p>`}
+          <button type="button" disabled=${clashes}
+            onClick=${() => this.load(item.revision)}>Continue from it</button></p>`}
+        ${clashes && html`<${Clashes} rows=${rows} base=${base} onChange=${this.decide} />`}
         ${check && html`<${Answers} check=${check} obstacle=${obstacle} />`}
         ${busy && html`<p class=${sending ? 'note' : 'soft'} role="status">${sending ? ON_ITS_WAY : 'Waiting for the instances …'}</p>`}
         ${error && html`<p class="reason" role="alert">${error}</p>`}
         <footer>
           ${refused && !inStages && html`<${Option} checked=${force} onChange=${(chosen) => this.setState({ force: chosen })}>Force it despite the refusal<//>`}
           <button type="button" onClick=${() => onClose()}>${action && !sending ? 'Cancel' : 'Close'}</button>
-          ${action && html`<button type="button" disabled=${!rows || busy || outdated} onClick=${this.check}>Check</button>
+          ${action && html`<button type="button" disabled=${!rows || busy || outdated || clashes}
+            onClick=${this.check}>Check</button>
             <button class="danger" disabled=${!!blocked}>${inStages ? 'Begin the rollout' : VERBS[action]}</button>`}
         </footer>
       </form>

@@ -20,12 +20,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
-import org.openqa.selenium.WebElement;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Tests how an operator edits, checks and rolls out a configuration on the page. */
 @Full
-final class ConfigPageTest extends PageInBrowser {
+final class ConfigPageTest extends ConfigInBrowser {
 
     record Shop(int limit) {}
 
@@ -256,6 +255,7 @@ final class ConfigPageTest extends PageInBrowser {
         publisher.publish(ConfigUpdate.document("{\n\"limit\": 2\n}"));
         click("Continue from it");
         awaitText(".editor del", "\"limit\": 2");
+        click("Keep mine");
         confirm("a greater limit");
         assertFits("CONFIG-document");
         click("Check");
@@ -268,41 +268,5 @@ final class ConfigPageTest extends PageInBrowser {
         click("Close");
         click("Values");
         awaitText(".values.single", "document", "Hidden");
-    }
-
-    private void openPrices() {
-        resize(1360, 900, "light");
-        browser.get(inspector.operatorUri() + "&section=CONFIG&item=prices");
-    }
-
-    /** Finds a control by its text: in the open dialog, or else in the drawer. */
-    private WebElement control(String text) {
-        return browser.findElement(By.xpath("(//dialog[@open] | //aside[not(//dialog[@open])])"
-                + "//*[self::button or self::label or self::option][normalize-space() = '" + text + "']"));
-    }
-
-    private void click(String text) {
-        page().until(() -> control(text).isEnabled());
-        control(text).click();
-    }
-
-    private void submit(String button) {
-        click(button);
-        awaitText("main", "Done: published");
-    }
-
-    private WebElement field(String name) {
-        String selector = "dialog[open] :is([aria-label='" + name + "'], [name='" + name + "']):enabled";
-        awaitElement(selector);
-        return browser.findElement(By.cssSelector(selector));
-    }
-
-    private void type(String name, String text) {
-        field(name).sendKeys(Keys.chord(Keys.CONTROL, "a"), text);
-    }
-
-    private void confirm(String reason) {
-        type("reason", reason);
-        type("confirmed", "prices");
     }
 }

@@ -1,12 +1,16 @@
 package io.quorate.inspector;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.quorate.Bytes;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the rules for values that the instances read as plain ones. */
@@ -42,6 +46,31 @@ final class ValueMaskTest {
     @ValueSource(strings = {"", "https://example.com:8443/a?b=c", "ops@example.com", "Forgot your password?"})
     void ordinaryValueIsShown(String value) {
         assertThat(reason("bypass", Bytes.utf8(value))).isEmpty();
+    }
+
+    static Stream<Arguments> documents() {
+        return Stream.of(
+                arguments("a:\r\n  tokenTtlSeconds: 5", "the key tokenTtlSeconds in line 2"),
+                arguments("\uFEFF{\"a\": \"b\", \"accessTokenTtl\": 5, \"c\": 1}", "the key accessTokenTtl in line 1"),
+                arguments("a: |\n  b\nc: &c # d\n  - e: 1\n    'db.password': pw", "the key db.password in line 5"),
+                arguments("url: redis://:pw@cache", "the key url in line 1"),
+                arguments("gateway: mysecret99=", "the key gateway in line 1"),
+                arguments("users: |\n  ana: 1\n\n  mysecret99: 2", "the key users in line 4"),
+                arguments("users:\n  - |\n    mysecret99: 2", "line 3"),
+                arguments("gateway:\n  mysecret99=", "line 2"),
+                arguments("{\"a\": \"{\\\"mysecret99\\\": 1}\"}", "the key a in line 1"),
+                arguments("a: 1\n# password: pw", "line 2"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("documents")
+    void reasonNamesTheKeyOfADocumentButNoValue(String document, String place) {
+        assertThat(reason("document", Bytes.utf8(document))).contains(place + " seems to contain a credential");
+    }
+
+    @Test
+    void reasonQuotesNothingFromAPlainValue() {
+        assertThat(reason("a", Bytes.utf8("mysecret99: 1"))).contains("it seems to contain a credential");
     }
 
     @Test
