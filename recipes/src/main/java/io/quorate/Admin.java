@@ -270,12 +270,24 @@ public final class Admin implements RecipeHost {
      * @return false if the contender had left before
      */
     public boolean evict(Contender contender) throws InterruptedException {
-        return context.awaitForever(() -> requests.evict(contender.owner(), contender.token(), contender.ticket()));
+        return evict(contender, List.of());
     }
 
-    /** Evicts a contender as {@link #evict} does, without blocking. */
+    /**
+     * Evicts a contender as {@link #evict(Contender)} does, if all guards hold.
+     *
+     * @throws CommitFailedException if a guard does not hold
+     */
+    @ForAuthors
+    public boolean evict(Contender contender, List<Guard> guards) throws InterruptedException {
+        return context.awaitForever(
+                () -> requests.evict(contender.owner(), contender.token(), contender.ticket(), guards));
+    }
+
+    /** Evicts a contender as {@link #evict(Contender)} does, without blocking. */
     public CompletableFuture<Boolean> evictAsync(Contender contender) {
-        return context.onCallbackExecutor(requests.evict(contender.owner(), contender.token(), contender.ticket()));
+        return context.onCallbackExecutor(
+                requests.evict(contender.owner(), contender.token(), contender.ticket(), List.of()));
     }
 
     /**
@@ -344,7 +356,7 @@ public final class Admin implements RecipeHost {
      * Ends the session of any client, which loses all that it owns. Does nothing if the session has ended.
      *
      * <p>The client learns of it within milliseconds and continues with a new session. Until then it may go on working,
-     * as after {@link #evict}.
+     * as after {@link #evict(Contender)}.
      *
      * @throws UnsupportedOperationException if the backend cannot do this, as ZooKeeper
      */

@@ -20,6 +20,13 @@ public final class SimilarNames {
         return Printable.printable(shown) + (names.size() > limit ? " and " + (names.size() - limit) + " more" : "");
     }
 
+    /** Returns whether two names differ only in case, or by a character or two. */
+    public static boolean resembles(String given, String other) {
+        int tolerance = Math.min(2, given.length() / 3);
+        return other.equalsIgnoreCase(given)
+                || (Math.abs(given.length() - other.length()) <= tolerance && distance(given, other) <= tolerance);
+    }
+
     /** Returns how many characters must be added, removed, replaced or swapped to turn one name into the other. */
     public static int distance(String one, String other) {
         int[][] edits = new int[one.length() + 1][other.length() + 1];

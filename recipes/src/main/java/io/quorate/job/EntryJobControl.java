@@ -48,6 +48,7 @@ final class EntryJobControl implements JobControl {
     private final InstantSource clock;
     private final Runnable ensureOpen;
     private final BooleanSupplier mayCreateEntry;
+    private final JobPrecondition precondition;
 
     /**
      * Creates the control of one job.
@@ -60,7 +61,9 @@ final class EntryJobControl implements JobControl {
             String name,
             InstantSource clock,
             Runnable ensureOpen,
-            BooleanSupplier mayCreateEntry) {
+            BooleanSupplier mayCreateEntry,
+            JobPrecondition precondition) {
+        this.precondition = precondition;
         this.context = context;
         this.name = name;
         this.key = RecipeKeys.of(RecipeRoots.JOBS, name);
@@ -70,12 +73,12 @@ final class EntryJobControl implements JobControl {
     }
 
     /** Returns the control for a caller that knows only the name, and may have misspelt it. */
-    static JobControl byName(RecipeContext context, String name) {
+    static JobControl byName(RecipeContext context, String name, JobPrecondition precondition) {
         context.ensureNotClosing();
         Key key = RecipeKeys.of(RecipeRoots.JOBS, name);
         StartedJobs started = StartedJobs.of(context);
         return new EntryJobControl(
-                context, name, context.clock(), context::ensureNotClosing, () -> started.contains(key));
+                context, name, context.clock(), context::ensureNotClosing, () -> started.contains(key), precondition);
     }
 
     @Override
@@ -201,6 +204,7 @@ final class EntryJobControl implements JobControl {
     private CompletableFuture<JobRecord> attempt(UnaryOperator<JobRecord> change, CompletableFuture<?> result) {
         CompletableFuture<JobRecord> update = Update.run(context, key, entry -> {
             JobRecord before = recordOf(entry);
+            precondition.check(before.pause(), before.requestedAt().isPresent());
             JobRecord after = change.apply(before);
             return after.equals(before)
                     ? Update.keep(after)

@@ -36,7 +36,17 @@ public interface JobControl {
      */
     @ForAuthors
     static JobControl of(RecipeHost host, String name) {
-        return EntryJobControl.byName(host.context(), name);
+        return of(host, name, (pause, requested) -> {});
+    }
+
+    /**
+     * Returns a {@code JobControl} that pauses, resumes or triggers the job only if a precondition holds.
+     *
+     * @throws SessionClosedException if the client is closed
+     */
+    @ForAuthors
+    static JobControl of(RecipeHost host, String name, JobPrecondition precondition) {
+        return EntryJobControl.byName(host.context(), name, precondition);
     }
 
     /** Returns the name of the job. */

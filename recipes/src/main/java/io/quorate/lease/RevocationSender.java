@@ -34,10 +34,12 @@ final class RevocationSender {
         this.listing = listing;
     }
 
-    /** Asks the holders and returns their number. Lists them again if {@link #write} returns false. */
-    CompletableFuture<Integer> send(String requestedBy, String reason) {
+    /** Asks the holders up to a token, and returns their number. Starts again if {@link #write} returns false. */
+    CompletableFuture<Integer> send(String requestedBy, String reason, long lastToken) {
         return listing.get().thenCompose(view -> {
-            List<Contender> holders = view.holders();
+            List<Contender> holders = view.holders().stream()
+                    .filter(holder -> holder.token() <= lastToken)
+                    .toList();
             if (holders.isEmpty()) {
                 return CompletableFuture.completedFuture(0);
             }
@@ -45,8 +47,9 @@ final class RevocationSender {
                     new Revocation(holders.get(holders.size() - 1).token(), requestedBy, reason);
             return removeForeignRequest()
                     .thenCompose(removed -> write(revocation, false))
-                    .thenCompose(done ->
-                            done ? CompletableFuture.completedFuture(holders.size()) : send(requestedBy, reason));
+                    .thenCompose(done -> done
+                            ? CompletableFuture.completedFuture(holders.size())
+                            : send(requestedBy, reason, lastToken));
         });
     }
 

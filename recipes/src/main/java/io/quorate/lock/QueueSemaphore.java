@@ -20,6 +20,7 @@ import io.quorate.spi.Read;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * Implements {@link DistributedSemaphore} as a {@link WaitQueue} whose oldest entries hold it, as many as fit into the
@@ -168,19 +169,24 @@ final class QueueSemaphore extends WaitQueue implements DistributedSemaphore {
 
     @Override
     public boolean clearOverride() throws InterruptedException {
-        return context.awaitChange("clearing the override of " + this, "it is safe to clear it again", this::clearing);
+        return clearOverride(permits -> {});
+    }
+
+    boolean clearOverride(Consumer<Optional<Integer>> check) throws InterruptedException {
+        return context.awaitChange(
+                "clearing the override of " + this, "it is safe to clear it again", () -> clearing(check));
     }
 
     @Override
     public CompletableFuture<Boolean> clearOverrideAsync() {
-        return context.changeAsync("clearing the override of " + this, this::clearing);
+        return context.changeAsync("clearing the override of " + this, () -> clearing(permits -> {}));
     }
 
-    private CompletableFuture<Boolean> clearing() {
-        return Update.run(
-                context,
-                permitsKey,
-                found -> Update.delete(found.isPresent()).recordedAs(action("semaphore clear", name(), found)));
+    private CompletableFuture<Boolean> clearing(Consumer<Optional<Integer>> check) {
+        return Update.run(context, permitsKey, found -> {
+            check.accept(found.map(entry -> PermitsOverride.of(entry).permits()));
+            return Update.delete(found.isPresent()).recordedAs(action("semaphore clear", name(), found));
+        });
     }
 
     private AuditedAction action(String action, String target, Optional<Entry> before) {

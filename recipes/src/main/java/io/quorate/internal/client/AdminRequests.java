@@ -3,6 +3,7 @@ package io.quorate.internal.client;
 import io.quorate.AuditRecord;
 import io.quorate.Commit;
 import io.quorate.CommitFailedException;
+import io.quorate.Guard;
 import io.quorate.Key;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.QuorateException;
@@ -100,11 +101,12 @@ public final class AdminRequests {
     }
 
     /** Deletes the ticket of an owner. The future completes with false if the ticket was gone. */
-    public CompletableFuture<Boolean> evict(String owner, long token, Key ticket) {
+    public CompletableFuture<Boolean> evict(String owner, long token, Key ticket, List<Guard> guards) {
         AuditedAction action = context.auditLog()
                 .action("evict", ticket.parent().orElse(ticket).toString())
                 .replacing(owner + " with token " + token);
-        Commit removal = Commit.builder().delete(ticket).build();
+        Commit removal =
+                new Commit(guards, Commit.builder().delete(ticket).build().ops());
         return change(
                 "evicting " + owner,
                 () -> CallSession.run(
@@ -146,7 +148,20 @@ public final class AdminRequests {
                                 .filter(open -> open.id().equals(session))
                                 .findAny()
                                 .map(open -> open.owner().orElse("")))
-                .exceptionally(failure -> Optional.of(""));
+                .exceptionally(failure -> Optional.of(""))
+                .thenCompose(known -> known.isEmpty()
+                        ? CompletableFuture.completedFuture(known)
+                        : listedOwnerOf(session).thenApply(listed -> listed.or(() -> known)));
+    }
+
+    /** Returns the name in the list of sessions, which also reads tickets: a backend may know only an address. */
+    private CompletableFuture<Optional<String>> listedOwnerOf(SessionId session) {
+        return sessions.allSessions()
+                .thenApply(all -> all.stream()
+                        .filter(open -> open.id().equals(session))
+                        .findAny()
+                        .flatMap(OpenSession::owner))
+                .exceptionally(failure -> Optional.empty());
     }
 
     private CompletableFuture<Void> recordEnd(SessionId session, Optional<String> owner) {

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.Entry;
 import io.quorate.Key;
+import io.quorate.breaker.BreakerSnapshot;
 import io.quorate.breaker.CircuitBreaker.ManualOverride;
 import io.quorate.internal.Printable;
 import io.quorate.recipe.RecipeContext;
@@ -13,6 +14,7 @@ import io.quorate.recipe.Update;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /** Sets and ends the override of one name. It needs no breaker, so a tool takes no part in any decision. */
 public final class Overrides {
@@ -23,8 +25,20 @@ public final class Overrides {
     private final String name;
     private final Key key;
     private final String description;
+    private final Consumer<BreakerSnapshot> check;
 
     public Overrides(RecipeContext context, String name) {
+        this(context, name, stored -> {});
+    }
+
+    /**
+     * Creates conditional changes.
+     *
+     * @param check receives the override that a change would replace, without the open instances, and throws to refuse
+     *     the change. It runs on the event loop, and again if another client was faster
+     */
+    public Overrides(RecipeContext context, String name, Consumer<BreakerSnapshot> check) {
+        this.check = check;
         this.context = context;
         this.name = name;
         this.key = BreakerEntries.overrideKey(BreakerEntries.rootOf(context, requireNonNull(name, "name")));
@@ -50,6 +64,7 @@ public final class Overrides {
 
     private CompletableFuture<Boolean> write(ManualOverride override) {
         return Update.run(context, key, entry -> {
+            check.accept(snapshotOf(entry));
             long now = BreakerWatch.of(context).ticker().wallMillis();
             return Update.put(new StoredOverride(override, now).encode(), true)
                     .recordedAs(context.auditLog()
@@ -62,17 +77,21 @@ public final class Overrides {
     /** Also deletes the keys of an unused breaker, because the audit record takes the room that the override frees. */
     private CompletableFuture<Void> delete() {
         List<Key> parents = List.of(key.parent().orElseThrow());
-        CompletableFuture<Boolean> deletion = Update.run(
-                context,
-                key,
-                entry -> Update.delete(true)
-                        .recordedAs(
-                                context.auditLog().action("breaker clear", name).replacing(describe(entry))));
+        CompletableFuture<Boolean> deletion = Update.run(context, key, entry -> {
+            check.accept(snapshotOf(entry));
+            return Update.delete(true)
+                    .recordedAs(context.auditLog().action("breaker clear", name).replacing(describe(entry)));
+        });
         CompletableFuture<Void> result =
                 deletion.thenCompose(done -> context.call(session -> RecipeKeys.removeEmpty(session, parents)));
         // A caller that has left must cause no further change.
         result.whenComplete((done, failure) -> deletion.cancel(false));
         return result;
+    }
+
+    private static BreakerSnapshot snapshotOf(Optional<Entry> entry) {
+        Optional<StoredOverride> stored = entry.flatMap(present -> StoredOverride.decode(present.value()));
+        return new BreakerSnapshot(stored.map(StoredOverride::override), stored.map(StoredOverride::endsAt), List.of());
     }
 
     private static String describe(Optional<Entry> entry) {

@@ -21,11 +21,7 @@ public final class Names {
 
     /** Returns whether the name is unknown, and differs from a known one by a character or two. */
     public static boolean looksMistyped(String name, Collection<String> known) {
-        int tolerance = Math.min(2, name.length() / 3);
-        return !known.contains(name)
-                && known.stream()
-                        .anyMatch(other ->
-                                other.equalsIgnoreCase(name) || SimilarNames.distance(name, other) <= tolerance);
+        return !known.contains(name) && known.stream().anyMatch(other -> SimilarNames.resembles(name, other));
     }
 
     /** Reads the names of the configurations that are published, or that an instance waits for. */
