@@ -1,31 +1,29 @@
 package io.quorate.inspector;
 
 import io.quorate.Admin;
-import io.quorate.Admin.Kind;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.Quorate;
 import io.quorate.SessionId;
-import io.quorate.Watcher;
-import io.quorate.breaker.BreakerSnapshot;
-import io.quorate.breaker.CircuitBreaker;
 import io.quorate.breaker.CircuitBreaker.ManualOverride;
+import io.quorate.breaker.internal.sharing.Overrides;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.internal.Printable;
 import io.quorate.job.JobControl;
-import io.quorate.lease.Contender;
-import io.quorate.lock.DistributedLock;
-import io.quorate.lock.DistributedReadWriteLock;
-import io.quorate.lock.DistributedSemaphore;
-import io.quorate.recipe.WatchRefusals;
+import io.quorate.lock.SemaphoreOverrides;
+import io.quorate.spi.OpenSession;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
+import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 
 /**
  * Performs an operator's <i>order</i>, the fields of one request from the inspector's page, and logs it with its
  * reason. {@link Site} has checked the token before. Request threads call it concurrently.
+ *
+ * <p>An order states what the operator has {@linkplain SeenState seen}. The comparison with the present state is part
+ * of the compare-and-set that performs the action, so a colleague's change is never replaced unseen.
  */
 final class Actions {
 
@@ -40,18 +38,23 @@ final class Actions {
 
     private final ConfigEditor configs;
 
+    private final BreakerSection breakers;
+
     Actions(Quorate quorate, StateCache stateCache, ConfigEditor configs) {
         this.quorate = quorate;
         this.stateCache = stateCache;
         this.configs = configs;
+        this.breakers = new BreakerSection(quorate, stateCache);
     }
 
     /**
-     * Performs the action that the page asks for, and returns a description of it.
+     * Performs the action that the page asks for, and returns the answer. That has a description under {@code done},
+     * perhaps with a {@code doubt}, or else says under {@code unchanged} why there was nothing to do.
      *
+     * @throws StaleViewException if the state differs from the one that the operator has seen
      * @throws OutcomeUnknownException if the backend did not confirm it within the operation timeout of the client
      */
-    String act(Map<String, String> order) throws InterruptedException {
+    Map<String, Object> act(Map<String, String> order) throws InterruptedException {
         String name = required(order, "name");
         String reason = required(order, "reason");
         // The page asks the operator to type the name, so that a click alone changes nothing. It shows escapes.
@@ -60,11 +63,18 @@ final class Actions {
             throw new IllegalArgumentException("type the name to confirm");
         }
         String action = required(order, "action");
+        // An override may end the reports of open instances, so they are read first.
+        Optional<String> doubt =
+                action.equals("open") || action.equals("disable") ? breakers.doubt(name) : Optional.empty();
         try {
             String done = perform(action, name, reason, order);
             log.warn("An operator: {}, because: {}", done, reason);
             stateCache.audit.forget();
-            return done;
+            Map<String, Object> answer = new HashMap<>(Map.of("done", done));
+            doubt.ifPresent(text -> answer.put("doubt", text));
+            return answer;
+        } catch (NoChangeException e) {
+            return Map.of("unchanged", String.valueOf(e.getMessage()));
         } catch (OutcomeUnknownException | InterruptedException e) {
             log.warn(
                     "An operator: {} {}, which was not confirmed and may have happened, because: {}",
@@ -79,26 +89,17 @@ final class Actions {
             throws InterruptedException {
         Admin admin = quorate.admin().asOperator(operator(order), reason);
         return switch (action) {
-            case "ask" -> ask(admin, kind(order), name, reason);
-            case "evict" -> evict(admin, kind(order), name, number(order, "token"));
+            case "ask" -> new QueueActions(admin, order).ask(reason);
+            case "evict" -> new QueueActions(admin, order).evict();
             case "publish", "promote", "rollback" -> configs.publish(admin, order);
             case "withdraw" -> configs.withdraw(admin, order);
-            case "open" -> override(admin, name, ManualOverride.forcedOpen(reason, OVERRIDE));
-            case "disable" -> override(admin, name, ManualOverride.disabled(reason, OVERRIDE));
-            case "clear" -> clear(admin, name);
-            case "clear-permits" -> clearPermits(admin, name);
-            case "run" -> {
-                JobControl.of(admin, name).runNow();
-                yield "asked for a run of " + name;
-            }
-            case "pause" -> {
-                JobControl.of(admin, name).pause(reason);
-                yield "paused " + name;
-            }
-            case "resume" -> {
-                JobControl.of(admin, name).resume();
-                yield "resumed " + name;
-            }
+            case "open" -> override(admin, name, order, ManualOverride.forcedOpen(reason, OVERRIDE));
+            case "disable" -> override(admin, name, order, ManualOverride.disabled(reason, OVERRIDE));
+            case "clear" -> clear(admin, name, order);
+            case "clear-permits" -> clearPermits(admin, name, order);
+            case "run" -> run(admin, name, order);
+            case "pause" -> pause(admin, name, order, reason);
+            case "resume" -> resume(admin, name, order);
             case "end" -> end(admin, name);
             default -> throw new IllegalArgumentException("there is no such action");
         };
@@ -108,10 +109,6 @@ final class Actions {
     static String operator(Map<String, String> order) {
         String name = order.getOrDefault("operator", "").strip();
         return name.isEmpty() ? "inspector" : name + " (inspector)";
-    }
-
-    private static Kind kind(Map<String, String> order) {
-        return Kind.valueOf(required(order, "kind"));
     }
 
     static long number(Map<String, String> order, String key) {
@@ -126,70 +123,84 @@ final class Actions {
         return value;
     }
 
-    private static String ask(Admin admin, Kind kind, String name, String reason) throws InterruptedException {
-        int asked = switch (kind) {
-            case LOCK -> DistributedLock.builder(name).build(admin).requestRevocation(reason);
-            case READ_WRITE_LOCK ->
-                DistributedReadWriteLock.builder(name).build(admin).requestRevocation(reason);
-            case SEMAPHORE -> semaphore(admin, name).requestRevocation(reason);
-            default -> throw new IllegalArgumentException("the holder of this kind cannot be asked");
-        };
-        return "asked " + asked + " holders of " + name + " to let go";
+    private static String run(Admin admin, String name, Map<String, String> order) throws InterruptedException {
+        JobControl job = JobControl.of(admin, name, (pause, isRunRequested) -> {
+            if (isRunRequested) {
+                throw new NoChangeException("a run of " + name + " is already requested, and has not begun");
+            }
+            SeenState.require(order, SeenState.ofPause(pause));
+        });
+        job.runNow();
+        return "asked for a run of " + name;
     }
 
-    /** Returns a semaphore for its holders and its override, which do not depend on the permits in the code. */
-    private static DistributedSemaphore semaphore(Admin admin, String name) {
-        return DistributedSemaphore.builder(name, 1).build(admin);
+    private static String pause(Admin admin, String name, Map<String, String> order, String reason)
+            throws InterruptedException {
+        JobControl.of(admin, name, (pause, isRunRequested) -> SeenState.require(order, SeenState.ofPause(pause)))
+                .pause(reason);
+        return "paused " + name;
     }
 
-    private static String clearPermits(Admin admin, String name) throws InterruptedException {
-        if (!semaphore(admin, name).clearOverride()) {
-            throw new IllegalArgumentException(name + " has no override");
-        }
+    private static String resume(Admin admin, String name, Map<String, String> order) throws InterruptedException {
+        JobControl job = JobControl.of(admin, name, (pause, isRunRequested) -> {
+            if (pause.isEmpty()) {
+                throw new NoChangeException(name + " is not paused");
+            }
+            SeenState.require(order, SeenState.ofPause(pause));
+        });
+        job.resume();
+        return "resumed " + name;
+    }
+
+    private static String clearPermits(Admin admin, String name, Map<String, String> order)
+            throws InterruptedException {
+        SemaphoreOverrides.clear(admin, name, permits -> requireOverride(name, order, SeenState.ofPermits(permits)));
         return "ended the override of the permits of " + name;
     }
 
-    private String evict(Admin admin, Kind kind, String name, long token) throws InterruptedException {
-        Optional<Contender> found = Optional.ofNullable(
-                        stateCache.queues(kind).all().get(name))
-                .stream()
-                .flatMap(queue -> queue.all().stream())
-                .filter(each -> each.token() == token)
-                .findFirst();
-        if (found.isEmpty() || !admin.evict(found.get())) {
-            throw new IllegalArgumentException("this client has left in the meantime");
+    private static String override(Admin admin, String name, Map<String, String> order, ManualOverride override)
+            throws InterruptedException {
+        AtomicReference<String> before = new AtomicReference<>();
+        Overrides overrides = new Overrides(admin.context(), name, stored -> {
+            String present = SeenState.ofOverride(stored);
+            SeenState.require(order, present);
+            before.set(present.equals(SeenState.NO_OVERRIDE) ? "" : "; it was " + present);
+        });
+        overrides.set(override);
+        return "overrode " + name + " for " + OVERRIDE.toMinutes() + " minutes: " + override.mode() + before.get();
+    }
+
+    private static String clear(Admin admin, String name, Map<String, String> order) throws InterruptedException {
+        AtomicReference<String> before = new AtomicReference<>();
+        Overrides overrides = new Overrides(admin.context(), name, stored -> {
+            String present = SeenState.ofOverride(stored);
+            requireOverride(name, order, present);
+            before.set(present);
+        });
+        overrides.clear();
+        return "ended the override of " + name + "; it was " + before.get();
+    }
+
+    private static void requireOverride(String name, Map<String, String> order, String present) {
+        if (present.equals(SeenState.NO_OVERRIDE)) {
+            throw new NoChangeException(name + " has no override");
         }
-        return "evicted " + found.get().owner() + " from " + name;
+        SeenState.require(order, present);
     }
 
-    private String override(Admin admin, String name, ManualOverride override) throws InterruptedException {
-        String before = overrideOf(name).map(former -> "; it was " + former).orElse("");
-        CircuitBreaker.overrideByName(admin, name, override);
-        return "overrode " + name + " for " + OVERRIDE.toMinutes() + " minutes: " + override.mode() + before;
-    }
-
-    private String clear(Admin admin, String name) throws InterruptedException {
-        String before = overrideOf(name).orElseThrow(() -> new IllegalArgumentException(name + " has no override"));
-        CircuitBreaker.clearOverrideByName(admin, name);
-        return "ended the override of " + name + "; it was " + before;
-    }
-
-    /** Describes the override of a breaker. It asks the backend, because the page may be behind. */
-    private Optional<String> overrideOf(String name) throws InterruptedException {
-        try (Watcher<SortedMap<String, BreakerSnapshot>> all = quorate.admin().watchCircuitBreakers()) {
-            BreakerSnapshot breaker = WatchRefusals.awaitUnlessRefused(
-                            all, quorate.context().operationTimeout())
-                    .get(Sections.breakerName(quorate, name));
-            return Optional.ofNullable(breaker)
-                    .flatMap(BreakerSnapshot::override)
-                    .map(override -> override.mode() + ": " + override.reason());
-        }
-    }
-
+    /** Ends a session. Its id names what the operator has seen, because a client's next session has another one. */
     private String end(Admin admin, String session) throws InterruptedException {
         SessionId id = new SessionId(Long.parseUnsignedLong(session, 16));
-        admin.endSession(id);
-        stateCache.sessions.forget();
-        return "ended session " + session;
+        try {
+            OpenSession open = admin.sessions().stream()
+                    .filter(each -> each.id().equals(id))
+                    .findAny()
+                    .orElseThrow(() -> new NoChangeException("session " + session + " has already ended"));
+            admin.endSession(id);
+            return "ended session " + session
+                    + open.owner().map(owner -> " of " + owner).orElse("");
+        } finally {
+            stateCache.sessions.forget();
+        }
     }
 }

@@ -5,6 +5,7 @@ import io.quorate.InvalidKeyException;
 import io.quorate.Key;
 import io.quorate.recipe.RecipeKeys;
 import io.quorate.recipe.RecipeRoots;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +36,11 @@ final class AuditSection extends Section<AuditRecord> {
     }
 
     @Override
+    Duration awaitAge() throws InterruptedException {
+        return records.awaitAge();
+    }
+
+    @Override
     Map<String, AuditRecord> all() {
         Map<String, AuditRecord> all = new LinkedHashMap<>();
         for (AuditRecord record : records.known().orElse(List.of())) {
@@ -48,10 +54,21 @@ final class AuditSection extends Section<AuditRecord> {
     }
 
     @Override
-    boolean matches(String name, AuditRecord record, String search) {
-        String all = name + " " + record.target() + " "
-                + String.join(" ", texts(record).values());
-        return super.matches(all, record, search);
+    boolean matches(String name, AuditRecord record, Search search) {
+        return search.finds(name)
+                || search.finds(record.target())
+                || search.finds(belowRoot(record.target()))
+                || texts(record).values().stream().anyMatch(search::finds);
+    }
+
+    /** Removes the root from the key of a queue. A key that was cut off may no longer be the key of any name. */
+    private static String belowRoot(String target) {
+        return KINDS.keySet().stream()
+                .map(root -> root + "/")
+                .filter(target::startsWith)
+                .findAny()
+                .map(root -> target.substring(root.length()))
+                .orElse(target);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.quorate.inspector;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.TimeoutExceededException;
 import io.quorate.spi.kit.Blocking;
 import java.time.Duration;
@@ -9,12 +11,13 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Caches the result of a backend query that cannot be watched, for all pages. A caller that finds it too old starts one
- * new query, and gets the old result meanwhile. Thread-safe: the monitor guards {@code latest} and {@code asked}.
+ * new query, and gets the old result meanwhile. Thread-safe: the monitor guards the fields that are not volatile.
  *
  * @param <T> the answer
  */
@@ -28,10 +31,12 @@ final class CachedQuery<T> {
 
     private final Supplier<CompletableFuture<T>> question;
     private final Duration lifetime;
+    private final LongSupplier nanoTime;
     private @Nullable CompletableFuture<T> latest;
     private long asked;
+    private boolean hasAsked;
     private volatile @Nullable T known;
-    private volatile long answered = System.nanoTime();
+    private volatile long answered;
     private volatile boolean isFailing;
 
     /**
@@ -40,6 +45,11 @@ final class CachedQuery<T> {
      * @param lifetime how old an answer may be before the next question asks the backend again
      */
     CachedQuery(Supplier<CompletableFuture<T>> question, Duration lifetime) {
+        this(question, lifetime, System::nanoTime);
+    }
+
+    CachedQuery(Supplier<CompletableFuture<T>> question, Duration lifetime, LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
         this.question = question;
         this.lifetime = lifetime;
     }
@@ -47,23 +57,23 @@ final class CachedQuery<T> {
     private synchronized CompletableFuture<T> ask() {
         CompletableFuture<T> current = latest;
         Duration pause = current != null && current.isCompletedExceptionally() ? RETRY : lifetime;
-        if (current == null || (current.isDone() && System.nanoTime() - asked > pause.toNanos())) {
-            asked = System.nanoTime();
+        if (current == null || (current.isDone() && nanoTime.getAsLong() - asked > pause.toNanos())) {
+            asked = nanoTime.getAsLong();
+            if (!hasAsked) {
+                // The backend cannot have been silent for longer than the inspector has been asking.
+                answered = asked;
+                hasAsked = true;
+            }
             current = question.get();
             latest = current.whenComplete((answer, failure) -> {
                 isFailing = failure != null;
                 if (answer != null) {
-                    answered = System.nanoTime();
+                    answered = nanoTime.getAsLong();
                     known = answer;
                 }
             });
         }
         return current;
-    }
-
-    /** Lets the backend prepare the next answer if the latest one is old. */
-    void refresh() {
-        ask();
     }
 
     /** Returns the latest answer without waiting, and lets the backend prepare the next one if it is old. */
@@ -92,6 +102,36 @@ final class CachedQuery<T> {
         }
     }
 
+    /** Returns the age as {@link #awaitAge(Duration)} does, with the default timeout. */
+    Duration awaitAge() throws InterruptedException {
+        return awaitAge(FIRST_ANSWER_TIMEOUT);
+    }
+
+    /**
+     * Asks again if the answer is old, and returns its {@linkplain #age(Duration) age}. If no page has asked for a
+     * while, it first waits until the backend answers or is overdue. Otherwise an old answer would pass as current.
+     */
+    Duration awaitAge(Duration timeout) throws InterruptedException {
+        CompletableFuture<T> answer;
+        long leftNanos;
+        synchronized (this) {
+            ask();
+            answer = requireNonNull(latest);
+            long now = nanoTime.getAsLong();
+            boolean isRecent =
+                    known != null && now - answered <= lifetime.plus(timeout).toNanos();
+            leftNanos = isRecent ? 0 : asked + timeout.toNanos() - now;
+        }
+        if (leftNanos > 0) {
+            try {
+                Blocking.get(answer, leftNanos, TimeUnit.NANOSECONDS);
+            } catch (TimeoutException | ExecutionException e) {
+                return Duration.ofNanos(nanoTime.getAsLong() - answered);
+            }
+        }
+        return age(timeout);
+    }
+
     /** Returns the age of the answer if a later question has failed or is overdue, and otherwise zero. */
     Duration age() {
         return age(FIRST_ANSWER_TIMEOUT);
@@ -99,7 +139,7 @@ final class CachedQuery<T> {
 
     /** Returns the age as {@link #age()} does, for a question that is overdue after the given time. */
     synchronized Duration age(Duration timeout) {
-        long now = System.nanoTime();
+        long now = nanoTime.getAsLong();
         boolean isOverdue = latest != null && !latest.isDone() && now - asked > timeout.toNanos();
         return isFailing || isOverdue ? Duration.ofNanos(now - answered) : Duration.ZERO;
     }

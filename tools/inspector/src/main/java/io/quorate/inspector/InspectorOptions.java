@@ -4,7 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.Incubating;
 import io.quorate.internal.Durations;
+import io.quorate.internal.Printable;
 import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How an {@link Inspector} behaves.
@@ -18,12 +21,17 @@ public final class InspectorOptions {
     private final boolean actions;
     private final boolean configValues;
     private final Duration configCheckTimeout;
+    private final @Nullable String operator;
 
     private InspectorOptions(Builder from) {
         this.port = from.port;
         this.actions = from.actions;
         this.configValues = from.configValues;
         this.configCheckTimeout = from.configCheckTimeout;
+        this.operator = from.operator;
+        if (operator != null && operator.isBlank()) {
+            throw new IllegalArgumentException("the operator's name must not be blank: the audit log shows it");
+        }
         if (port < 0 || port > 65_535) {
             throw new IllegalArgumentException("the port must be 0 to 65535, but is " + port);
         }
@@ -59,12 +67,18 @@ public final class InspectorOptions {
         return configCheckTimeout;
     }
 
+    /** Returns the value of {@link Builder#operator}. */
+    public Optional<String> operator() {
+        return Optional.ofNullable(operator);
+    }
+
     @Override
     public String toString() {
         return "InspectorOptions[port=" + port
                 + ", actions=" + actions
                 + ", configValues=" + configValues
-                + ", configCheckTimeout=" + Durations.format(configCheckTimeout) + "]";
+                + ", configCheckTimeout=" + Durations.format(configCheckTimeout)
+                + ", operator=" + operator().map(Printable::printable).orElse("none") + "]";
     }
 
     /** Collects options. Not thread-safe. */
@@ -74,6 +88,7 @@ public final class InspectorOptions {
         private boolean actions;
         private boolean configValues;
         private Duration configCheckTimeout = Duration.ofSeconds(5);
+        private @Nullable String operator;
 
         private Builder() {}
 
@@ -109,6 +124,15 @@ public final class InspectorOptions {
          */
         public Builder configCheckTimeout(Duration value) {
             this.configCheckTimeout = requireNonNull(value, "configCheckTimeout");
+            return this;
+        }
+
+        /**
+         * Sets the name that the audit log records for an action, unless the operator enters another one on the page.
+         * There is none by default.
+         */
+        public Builder operator(String value) {
+            this.operator = requireNonNull(value, "operator");
             return this;
         }
 

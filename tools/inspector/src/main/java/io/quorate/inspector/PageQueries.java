@@ -9,18 +9,19 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 
 /** Builds the JSON answer to each poll of the inspector's page from the {@link StateCache}. Thread-safe. */
 final class PageQueries {
 
+    private final Quorate quorate;
     private final Map<String, Section<?>> sections;
     private final StateCache stateCache;
     private final InspectorOptions options;
 
     PageQueries(Quorate quorate, StateCache stateCache, InspectorOptions options) {
+        this.quorate = quorate;
         this.sections = Sections.of(quorate, stateCache);
         this.stateCache = stateCache;
         this.options = options;
@@ -34,14 +35,26 @@ final class PageQueries {
      * @throws IllegalArgumentException if a parameter makes no sense
      */
     Map<String, Object> answer(Map<String, String> parameters) throws InterruptedException {
-        String search = parameters.getOrDefault("search", "").toLowerCase(Locale.ROOT);
+        Search search = new Search(quorate.context(), parameters.getOrDefault("search", ""));
         Section<?> section = sections.get(parameters.getOrDefault("section", ""));
         if (section == null) {
             throw new IllegalArgumentException("name a section: " + sections.keySet());
         }
-        section.await();
+        // The members need no session, so they are current even if the watches are not.
+        boolean needsSession = section != sections.get("MEMBERS");
+        boolean isSilent = needsSession && stateCache.isBackendSilent();
+        Duration age = Duration.ZERO;
+        if (!isSilent) {
+            section.await();
+            age = section.awaitAge();
+        }
         Map<String, Object> answer = new LinkedHashMap<>();
-        add(answer, section, search, parameters);
+        if (isSilent && section.all().isEmpty()) {
+            // The backend may never have sent this list, so the page must not say that it is empty.
+            answer.putAll(Map.of("unknown", true, "total", 0, "rows", List.of()));
+        } else {
+            add(answer, section, search, parameters);
+        }
         Map<String, Map<String, Integer>> matches = new LinkedHashMap<>();
         sections.forEach((name, each) -> {
             // Sessions and audit records are expensive to list.
@@ -58,9 +71,10 @@ final class PageQueries {
         section.summary(answer);
         section.overallProblem().ifPresent(problem -> answer.put("problem", problem));
         stateCache.members.known().flatMap(BackendView::cluster).ifPresent(name -> answer.put("cluster", name));
-        // The members need no session, so they are current even if the watches are not.
-        Duration age = section == sections.get("MEMBERS") ? stateCache.members.age() : stateCache.age();
-        answer.put("ageMillis", age.toMillis());
+        answer.put(
+                "ageMillis",
+                Math.max(age.toMillis(), needsSession ? stateCache.age().toMillis() : 0));
+        options.operator().ifPresent(name -> answer.put("operator", name));
         answer.put("actions", options.actions());
         answer.put("configValues", options.configValues());
         return answer;
@@ -72,7 +86,7 @@ final class PageQueries {
     }
 
     /** Counts the rows of a section that the search finds, and the problems of the whole section. */
-    private static <T> Map<String, Integer> count(Section<T> section, String search) {
+    private static <T> Map<String, Integer> count(Section<T> section, Search search) {
         int found = 0;
         int problems = section.overallProblem().isPresent() ? 1 : 0;
         for (Map.Entry<String, T> each : section.all().entrySet()) {
@@ -83,7 +97,7 @@ final class PageQueries {
     }
 
     private static <T> void add(
-            Map<String, Object> answer, Section<T> section, String search, Map<String, String> parameters)
+            Map<String, Object> answer, Section<T> section, Search search, Map<String, String> parameters)
             throws InterruptedException {
         Map<String, T> all = section.all();
         List<Map.Entry<String, T>> found = new ArrayList<>();
@@ -104,7 +118,7 @@ final class PageQueries {
                         .map(each -> row(section, each.getKey(), each.getValue()))
                         .toList());
         String item = parameters.get("item");
-        T chosen = item == null ? null : all.get(section.listedName(item));
+        T chosen = item == null ? null : section.find(all, item).orElse(null);
         if (item != null && chosen != null) {
             Map<String, Object> details = row(section, item, chosen);
             section.details(item, chosen, details);

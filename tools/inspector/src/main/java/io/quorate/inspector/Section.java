@@ -1,9 +1,10 @@
 package io.quorate.inspector;
 
 import io.quorate.lease.Contender;
+import io.quorate.lease.QueueView;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -35,12 +36,20 @@ abstract class Section<T> {
     /** Returns the latest states by name, in the order in which the page shows them. Never waits. */
     abstract Map<String, T> all();
 
-    /** Returns the name under which {@link #all} lists the one that an operator has typed. */
-    String listedName(String typed) {
-        return typed;
+    /**
+     * Returns how old the rows are if a query of this section is failing or overdue, and otherwise zero. It may wait
+     * for that query.
+     */
+    Duration awaitAge() throws InterruptedException {
+        return Duration.ZERO;
     }
 
-    /** Adds what the table shows of one. */
+    /** Returns the state of the one that an operator has chosen, given the result of {@link #all}. */
+    Optional<T> find(Map<String, T> all, String name) {
+        return Optional.ofNullable(all.get(name));
+    }
+
+    /** Adds what the table shows of one. The row already has its {@code name}. */
     abstract void row(T state, Map<String, Object> row);
 
     /** Adds what the page shows of the one that the operator has chosen. */
@@ -68,8 +77,12 @@ abstract class Section<T> {
     }
 
     /** Returns whether a search finds it. */
-    boolean matches(String name, T state, String search) {
-        return search.isEmpty() || name.toLowerCase(Locale.ROOT).contains(search);
+    boolean matches(String name, T state, Search search) {
+        return search.finds(name);
+    }
+
+    static boolean findsHolder(QueueView queue, Search search) {
+        return queue.holders().stream().anyMatch(holder -> search.finds(holder.owner()));
     }
 
     static Map<String, Object> contender(Contender contender) {

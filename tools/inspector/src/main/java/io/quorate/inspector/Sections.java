@@ -1,9 +1,7 @@
 package io.quorate.inspector;
 
 import io.quorate.Admin.Kind;
-import io.quorate.Key;
 import io.quorate.Quorate;
-import io.quorate.breaker.BreakerSnapshot;
 import io.quorate.discovery.ServiceSnapshot;
 import io.quorate.group.GroupSnapshot;
 import io.quorate.job.JobSnapshot;
@@ -11,12 +9,9 @@ import io.quorate.job.JobSnapshot.Outcome;
 import io.quorate.lease.Contender;
 import io.quorate.lease.QueueView;
 import io.quorate.queue.TaskQueueSnapshot;
-import io.quorate.recipe.RecipeKeys;
-import io.quorate.recipe.RecipeRoots;
 import io.quorate.shard.ShardMap;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.BackendView.Role;
-import io.quorate.spi.OpenSession;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -50,20 +45,14 @@ final class Sections {
         sections.put(Kind.SHARDS.name(), new Shards(stateCache));
         sections.put(Kind.GROUP.name(), new Groups(stateCache));
         sections.put(Kind.SERVICE.name(), new Services(stateCache));
-        sections.put(Kind.CIRCUIT_BREAKER.name(), new Breakers(quorate, stateCache));
+        sections.put(Kind.CIRCUIT_BREAKER.name(), new BreakerSection(quorate, stateCache));
         sections.put(Kind.CONFIG.name(), new Configs(stateCache));
         sections.put("MEMBERS", new Members(stateCache));
         sections.put(
-                "SESSIONS", new Sessions(stateCache, quorate.admin().backend().canEndSessions()));
+                "SESSIONS",
+                new SessionSection(stateCache, quorate.admin().backend().canEndSessions()));
         sections.put("AUDIT", new AuditSection(stateCache.audit));
         return sections;
-    }
-
-    /** Returns the name under which a breaker is listed. It has no leading slash, and is abbreviated if it is long. */
-    static String breakerName(Quorate quorate, String name) {
-        Key root = RecipeRoots.BREAKER_REPORTS;
-        return RecipeKeys.nameOf(root, RecipeKeys.ofAnyName(quorate.context(), root, name))
-                .orElse(name);
     }
 
     /** A section that shows the states of one source as they are. */
@@ -89,6 +78,11 @@ final class Sections {
         }
 
         @Override
+        boolean matches(String name, QueueView queue, Search search) {
+            return search.finds(name) || findsHolder(queue, search);
+        }
+
+        @Override
         int urgency(QueueView queue) {
             return queue.waiters().size();
         }
@@ -104,6 +98,10 @@ final class Sections {
         void details(String name, QueueView queue, Map<String, Object> item) {
             item.put("holders", contenders(queue.holders()));
             item.put("waiters", contenders(queue.waiters()));
+            item.put("holderCount", queue.holders().size());
+            if (!queue.holders().isEmpty()) {
+                item.put("seenHolders", SeenState.ofHolders(queue.holders()));
+            }
         }
     }
 
@@ -132,6 +130,11 @@ final class Sections {
         }
 
         @Override
+        boolean matches(String name, State state, Search search) {
+            return queues.matches(name, state.queue(), search);
+        }
+
+        @Override
         int urgency(State state) {
             return queues.urgency(state.queue());
         }
@@ -145,6 +148,7 @@ final class Sections {
         @Override
         void details(String name, State state, Map<String, Object> item) {
             queues.details(name, state.queue(), item);
+            item.put("seen", SeenState.ofPermits(state.override()));
         }
     }
 
@@ -179,7 +183,7 @@ final class Sections {
         Optional<String> problem(Job job) {
             JobSnapshot state = job.state();
             if (state.pause().isPresent()) {
-                return state.pause().map(pause -> "paused by " + pause.by() + ": " + pause.reason());
+                return Optional.of(SeenState.ofPause(state.pause()));
             }
             if (job.instances().all().isEmpty()) {
                 return Optional.of("no instance takes part");
@@ -212,6 +216,7 @@ final class Sections {
 
         @Override
         void details(String name, Job job, Map<String, Object> item) {
+            item.put("seen", SeenState.ofPause(job.state().pause()));
             item.put("runs", job.state().runs().stream().map(Jobs::run).toList());
             item.put("holders", contenders(job.instances().holders()));
             item.put("waiters", contenders(job.instances().waiters()));
@@ -269,6 +274,7 @@ final class Sections {
                     .flatMap(Optional::stream)
                     .forEach(owner -> shares.merge(owner.owner(), 1, Integer::sum));
             item.put("shares", shares);
+            item.put("unownedCount", unowned(map).size());
             item.put("unowned", unowned(map).stream().limit(MOST).toList());
         }
     }
@@ -407,56 +413,6 @@ final class Sections {
         }
     }
 
-    private static final class Breakers extends Watched<BreakerSnapshot> {
-
-        private final Quorate quorate;
-
-        Breakers(Quorate quorate, StateCache stateCache) {
-            super(stateCache.breakers);
-            this.quorate = quorate;
-        }
-
-        @Override
-        String listedName(String typed) {
-            return breakerName(quorate, typed);
-        }
-
-        @Override
-        void summary(Map<String, Object> answer) {
-            int atLimit = BreakerSnapshot.instancesAtLimit(all().values()).size();
-            answer.put("instancesAtLimit", atLimit);
-            answer.put("maxReported", BreakerSnapshot.MAX_REPORTED);
-        }
-
-        @Override
-        Optional<String> problem(BreakerSnapshot breaker) {
-            return breaker.overrideAt(Instant.now())
-                    .map(override -> "overridden: " + override.reason())
-                    .or(() ->
-                            breaker.openInstances().stream().findFirst().map(instance -> instance + " rejects calls"));
-        }
-
-        @Override
-        void row(BreakerSnapshot breaker, Map<String, Object> row) {
-            row.put("open", breaker.openInstances().size());
-            breaker.overrideAt(Instant.now())
-                    .ifPresent(override -> row.put(
-                            "override",
-                            Map.of(
-                                    "mode", override.mode().name(),
-                                    "reason", override.reason(),
-                                    "until",
-                                            breaker.overrideEndsAt()
-                                                    .orElseThrow()
-                                                    .toEpochMilli())));
-        }
-
-        @Override
-        void details(String name, BreakerSnapshot breaker, Map<String, Object> item) {
-            item.put("instances", breaker.openInstances().stream().limit(MOST).toList());
-        }
-    }
-
     /** Servers, or members of an embedded ensemble. */
     private static final class Members extends Section<BackendView.Member> {
 
@@ -472,6 +428,11 @@ final class Sections {
         @Override
         void await() throws InterruptedException {
             stateCache.members.await();
+        }
+
+        @Override
+        Duration awaitAge() throws InterruptedException {
+            return stateCache.members.awaitAge();
         }
 
         @Override
@@ -533,51 +494,6 @@ final class Sections {
             member.latency().ifPresent(latency -> row.put("latencyMicros", latency.toNanos() / 1_000));
             member.connections().ifPresent(count -> row.put("connections", count));
             member.behind().ifPresent(count -> row.put("behind", count));
-        }
-    }
-
-    private static final class Sessions extends Section<OpenSession> {
-        private final StateCache stateCache;
-        private final boolean canEnd;
-
-        Sessions(StateCache stateCache, boolean canEnd) {
-            this.canEnd = canEnd;
-            this.stateCache = stateCache;
-        }
-
-        @Override
-        void await() throws InterruptedException {
-            stateCache.sessions.await();
-        }
-
-        @Override
-        Map<String, OpenSession> all() {
-            Map<String, OpenSession> all = new LinkedHashMap<>();
-            stateCache.sessions.known().orElse(List.of()).stream()
-                    .sorted(Comparator.comparing(
-                            (OpenSession session) -> session.owner().orElse("")))
-                    .forEach(session -> all.put(Long.toHexString(session.id().value()), session));
-            return all;
-        }
-
-        @Override
-        boolean matches(String name, OpenSession session, String search) {
-            return super.matches(name + " " + session.owner().orElse(""), session, search);
-        }
-
-        @Override
-        void row(OpenSession session, Map<String, Object> row) {
-            row.put("owner", session.owner().orElse(""));
-            session.timeout().ifPresent(timeout -> row.put("timeoutMillis", timeout.toMillis()));
-            row.put("entries", session.entries().size());
-        }
-
-        @Override
-        void details(String name, OpenSession session, Map<String, Object> item) {
-            item.put("canEnd", canEnd);
-            item.put(
-                    "keys",
-                    session.entries().stream().limit(MOST).map(Key::toString).toList());
         }
     }
 }

@@ -110,6 +110,8 @@ final class Site {
         } catch (JacksonException e) {
             // The parser's message may quote a new secret.
             return json(400, Map.of("error", "send a JSON object whose values are strings"));
+        } catch (StaleViewException e) {
+            return json(409, Map.of("error", String.valueOf(e.getMessage()), "present", e.present()));
         } catch (ConfigRefusedException | InvalidConfigException | CommitFailedException e) {
             return json(409, Map.of("error", String.valueOf(e.getMessage())));
         } catch (IllegalArgumentException | InvalidKeyException | TooLargeException e) {
@@ -149,6 +151,9 @@ final class Site {
         JSON.readTree(request.body().utf8())
                 .propertyStream()
                 .forEach(each -> order.put(each.getKey(), each.getValue().asString()));
+        if (order.getOrDefault("operator", "").isBlank()) {
+            options.operator().ifPresent(name -> order.put("operator", name));
+        }
         if (ConfigEditor.isEdit(order) && !options.configValues()) {
             return json(
                     403, Map.of("error", "to edit, start the inspector with configValues(true) or --config-values"));
@@ -156,7 +161,7 @@ final class Site {
         Map<String, Object> answer = switch (path) {
             case VALUES -> values.read(order);
             case CHECK -> editor.check(order);
-            default -> Map.of("done", actions.act(order));
+            default -> actions.act(order);
         };
         return json(200, answer);
     }

@@ -32,6 +32,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BinaryOperator;
+import java.util.function.LongSupplier;
 
 /**
  * The state of the backend, as the inspector knows it. While a page is open, it watches the recipes, and asks for the
@@ -79,6 +80,10 @@ final class StateCache implements AutoCloseable {
     final Rollouts rollouts;
 
     StateCache(Quorate quorate) {
+        this(quorate, System::nanoTime);
+    }
+
+    StateCache(Quorate quorate, LongSupplier nanoTime) {
         configDetails = new ConfigDetails(quorate);
         rollouts = new Rollouts(quorate);
         QUEUES.forEach(kind ->
@@ -92,12 +97,12 @@ final class StateCache implements AutoCloseable {
         shards = new OnDemandWatch<>(() -> ShardOwner.watchAll(quorate));
         configs = new OnDemandWatch<>(quorate.admin()::watchConfigs);
         configInstances = new OnDemandWatch<>(quorate.admin()::watchConfigInstances);
-        members = new CachedQuery<>(quorate.admin()::describeAsync, Duration.ofSeconds(2));
-        place = new CachedQuery<>(quorate.admin()::placeAsync, Duration.ofSeconds(30));
+        members = new CachedQuery<>(quorate.admin()::describeAsync, Duration.ofSeconds(2), nanoTime);
+        place = new CachedQuery<>(quorate.admin()::placeAsync, Duration.ofSeconds(30), nanoTime);
         placeName = quorate.admin().placeName();
-        sessions = new CachedQuery<>(quorate.admin()::sessionsAsync, Duration.ofSeconds(10));
-        audit = new CachedQuery<>(quorate.admin()::auditLogAsync, Duration.ofSeconds(5));
-        heartbeat = new CachedQuery<>(() -> quorate.getAsync(RecipeRoots.LOCKS), Duration.ofMillis(800));
+        sessions = new CachedQuery<>(quorate.admin()::sessionsAsync, Duration.ofSeconds(10), nanoTime);
+        audit = new CachedQuery<>(quorate.admin()::auditLogAsync, Duration.ofSeconds(5), nanoTime);
+        heartbeat = new CachedQuery<>(() -> quorate.getAsync(RecipeRoots.LOCKS), Duration.ofMillis(800), nanoTime);
         watchers = new ArrayList<>(List.of(
                 breakers, permitOverrides, jobs, groups, services, taskQueues, shards, configs, configInstances));
         watchers.addAll(queues.values());
@@ -121,9 +126,13 @@ final class StateCache implements AutoCloseable {
         return found;
     }
 
-    /** Returns for how long the page may have been out of date, and checks that the backend still answers. */
+    /** Checks that the backend still answers. It waits for the backend only if the last answer is not recent. */
+    boolean isBackendSilent() throws InterruptedException {
+        return !heartbeat.awaitAge(HEARTBEAT_PATIENCE).isZero();
+    }
+
+    /** Returns for how long the page may have been out of date. */
     Duration age() {
-        heartbeat.refresh();
         return watchers.stream()
                 .map(OnDemandWatch::age)
                 .reduce(heartbeat.age(HEARTBEAT_PATIENCE), BinaryOperator.maxBy(Duration::compareTo));

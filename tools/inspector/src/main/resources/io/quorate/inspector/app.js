@@ -14,6 +14,8 @@ const STALE_MILLIS = 1000;
 /** After this time without an answer, the page is not live, and a chart gets a gap. */
 const SILENT_SECONDS = 3;
 
+const UNKNOWN = 'Unknown until the backend answers.';
+
 const state = {
   hash: location.hash, answer: null, answered: 0, failure: null, asked: 0, waitingSince: null,
   dialog: null, config: null, opener: null, notices: [], section: null, panel: null,
@@ -27,7 +29,7 @@ function place() {
   const parameters = new URLSearchParams(state.hash.slice(1));
   const section = parameters.get('section');
   return {
-    section: SECTIONS[section] ? section : 'LOCK',
+    section: Object.hasOwn(SECTIONS, section) ? section : 'LOCK',
     search: parameters.get('search') || '',
     sort: parameters.get('sort') || '',
     from: Math.max(0, parseInt(parameters.get('from'), 10) || 0),
@@ -70,7 +72,9 @@ function navigate() {
     return;
   }
   if (state.dialog || state.config) close();
+  const before = place();
   state.hash = location.hash;
+  if (before.section !== place().section || before.item !== place().item) forgetResults();
   refresh();
 }
 
@@ -87,7 +91,7 @@ async function refresh() {
     const answer = await response.json();
     if (asked !== state.asked) return;
     if (!response.ok) throw new Error(answer.error);
-    if (here.from > 0 && here.from >= answer.total) {
+    if (!answer.unknown && here.from > 0 && here.from >= answer.total) {
       // The list has shrunk, so its last page takes the place of this one.
       go({ from: Math.max(0, Math.ceil(answer.total / ROWS) - 1) * ROWS }, true);
       return;
@@ -137,9 +141,12 @@ function choose(item) {
 
 function Table({ here, answer }) {
   const section = SECTIONS[here.section];
+  if (answer.unknown) return html`<p class="empty">${UNKNOWN}</p>`;
   if (answer.rows.length === 0) {
     if (answer.problem && !here.search) return null;
-    return html`<p class="empty">${here.search ? 'No name contains “' + here.search + '”.' : section.empty || 'Nothing is in use here at the moment.'}</p>`;
+    const search = here.search.trim();
+    const empty = section.empty || 'Nothing is in use here at the moment.';
+    return html`<p class="empty">${search ? 'No name contains “' + search + '”.' : empty}</p>`;
   }
   const kind = (i) => ((section.optional || []).includes(i) ? 'optional' : '');
   return html`
@@ -159,26 +166,31 @@ function Table({ here, answer }) {
 function Pages({ here, total }) {
   if (total <= ROWS && here.from === 0) return null;
   const last = Math.min(total, here.from + ROWS);
+  const turn = (from) => {
+    go({ from });
+    scrollTo(0, 0);
+  };
   return html`<nav class="pages" aria-label="Pages">
-    <button disabled=${here.from === 0} onClick=${() => go({ from: Math.max(0, here.from - ROWS) })}>Previous</button>
+    <button disabled=${here.from === 0} onClick=${() => turn(Math.max(0, here.from - ROWS))}>Previous</button>
     <span>${number(here.from + 1)} to ${number(last)} of ${number(total)}</span>
-    <button disabled=${last === total} onClick=${() => go({ from: here.from + ROWS })}>Next</button>
+    <button disabled=${last === total} onClick=${() => turn(here.from + ROWS)}>Next</button>
   </nav>`;
 }
 
 function Details({ here, answer }) {
   if (!here.item || !answer) return null;
-  const { Details: Body, measure, unlisted } = SECTIONS[here.section];
+  const { Details: Body, measure } = SECTIONS[here.section];
   // Until the answer comes, the last item is no answer to this question.
   const loaded = answer.itemName === here.item;
-  const item = loaded && (answer.item || unlisted?.(here.item));
+  const item = loaded && answer.item;
+  const absent = answer.unknown ? UNKNOWN : 'No client uses it at the moment.';
   const needsToken = answer.actions || (answer.configValues && here.section === 'CONFIG');
   return html`<aside key=${here.section + here.item} aria-label=${here.item} tabindex="-1">
     <${Notices} />
     <header><h2>${here.item}</h2><button class="close" aria-label="Close" onClick=${() => go({ item: null })}>×</button></header>
-    ${!item && html`<p class="empty">${loaded ? 'No client uses it at the moment.' : 'Loading …'}</p>`}
+    ${!item && html`<p class="empty">${loaded ? absent : 'Loading …'}</p>`}
     ${item && item.problem && html`<p class="reason">${item.problem}</p>`}
-    ${item && answer.item && measure && html`<${Chart} measure=${measure} samples=${samples(here.section, item.name)} />`}
+    ${item && measure && html`<${Chart} measure=${measure} samples=${samples(here.section, item.name)} />`}
     ${item && html`<${Body} section=${here.section} item=${item} act=${answer.actions && token() !== null && open}
       view=${needsToken && token() !== null && openConfig} values=${answer.configValues} />`}
     ${item && needsToken && token() === null && html`<p class="soft">To ${answer.actions ? 'act' : 'see the values'}, open the address with the token that the inspector gave at its start.</p>`}
@@ -189,7 +201,14 @@ function Details({ here, answer }) {
 
 /** Removes the results of earlier actions. A request that is on its way keeps its notice. */
 function forgetResults() {
-  state.notices = state.notices.filter((notice) => notice.tone === 'note');
+  state.notices = state.notices.filter((notice) => notice.pending);
+}
+
+/** Returns the notice for an answer. Only an action that is known to have had an effect says “Done”. */
+function result({ done, doubt, unchanged }) {
+  if (unchanged) return { tone: 'note', text: `Nothing changed: ${unchanged}.` };
+  if (doubt) return { tone: 'warning', text: `The inspector ${done}. But ${doubt}` };
+  return { tone: 'said', text: 'Done: ' + done };
 }
 
 /**
@@ -198,30 +217,37 @@ function forgetResults() {
  */
 async function send(title, order, isOpen) {
   const subject = `${title} (${order.name})`;
-  const notice = { tone: 'note', text: `${subject}: ${ON_ITS_WAY}` };
+  const notice = { tone: 'note', pending: true, text: `${subject}: ${ON_ITS_WAY}` };
   state.notices.push(notice);
   draw();
   try {
-    Object.assign(notice, { tone: 'said', text: 'Done: ' + (await post('api/act', order)).done });
+    Object.assign(notice, result(await post('api/act', order)));
     if (isOpen()) close();
   } catch (e) {
-    Object.assign(notice, { tone: 'alarm', text: `${subject}: ${e.message}` });
+    Object.assign(notice, { tone: 'alarm', text: `${subject}: ${e.message}${e.present ? ' Now: ' + e.present.seen : ''}` });
     if (!isOpen()) return;
     state.notices = state.notices.filter((each) => each !== notice);
     throw e;
   } finally {
+    notice.pending = false;
     draw();
     refresh();
   }
 }
 
+/**
+ * Opens the dialog of an action. The task's `title`, `text` and `warning` are for the operator, and its other fields
+ * are the order. `seen` describes the state that the action applies to, and `text` may be a function of the task.
+ */
 function open(task) {
   state.dialog = { task, busy: false, error: null };
   state.opener = document.activeElement;
   forgetResults();
   draw();
   const element = document.querySelector('dialog');
-  element.querySelector('form').reset();
+  const form = element.querySelector('form');
+  form.reset();
+  form.elements.operator.value = state.answer.operator ?? '';
   element.showModal();
 }
 
@@ -229,15 +255,24 @@ async function act(event) {
   event.preventDefault();
   const { dialog } = state;
   if (!dialog || dialog.busy) return;
-  const { title, text, ...order } = dialog.task;
+  const { title, text, warning, ...order } = dialog.task;
   const { confirmed, reason, operator } = Object.fromEntries(new FormData(event.target));
   Object.assign(dialog, { busy: true, error: null });
   try {
     await send(title, { ...order, confirmed: confirmation(confirmed, order.name), reason, operator }, () => state.dialog === dialog);
   } catch (e) {
     Object.assign(dialog, { busy: false, error: e.message });
+    if (e.present) askAgain(dialog, e.present, event.target.elements.confirmed);
     draw();
   }
+}
+
+/** Shows the state that has replaced the one in the dialog. The operator has to type the name again. */
+function askAgain(dialog, present, confirmed) {
+  dialog.task = { ...dialog.task, ...present };
+  dialog.error += `\nNow: ${present.seen}\nTo continue, type the name again.`;
+  confirmed.value = '';
+  confirmed.focus();
 }
 
 /** Closes the open dialog, and returns the focus to the button that opened it, or else to the panel. */
@@ -256,7 +291,9 @@ function Dialog() {
     <form onSubmit=${act}>
       <h2>${task.title}</h2>
       <p class="place">${backend()}</p>
-      <p>${task.text}</p>
+      ${task.seen && html`<p class="seen"><span class="soft">Now:</span> <strong>${task.seen}</strong></p>`}
+      <p>${typeof task.text === 'function' ? task.text(task) : task.text}</p>
+      ${task.warning && html`<p class="warning">${task.warning}</p>`}
       <label>Your name <input name="operator" readonly=${busy} maxlength="60" autocomplete="username" /></label>
       <label>Reason, for the audit log <input name="reason" readonly=${busy} required maxlength="200" autocomplete="off" /></label>
       <label><span>Type <code>${spelled(task.name ?? '')}</code> to confirm</span>
@@ -303,7 +340,10 @@ const cluster = () => state.answer && state.answer.cluster;
 function trouble() {
   const { answer, answered, failure, waitingSince } = state;
   const silence = Date.now() - answered;
-  if (failure) return { cause: failure, age: answer ? `. The last answer came ${duration(silence)} ago` : '' };
+  if (failure) {
+    const age = answer ? `. The backend's last known answer came ${duration(answer.ageMillis + silence)} ago` : '';
+    return { cause: failure, age };
+  }
   if (answer?.ageMillis >= STALE_MILLIS) return { cause: 'The backend has not answered', age: ' for ' + duration(answer.ageMillis + silence) };
   const overdue = answer && waitingSince !== null && Date.now() - waitingSince >= SILENT_SECONDS * 1000;
   return overdue && { cause: 'The inspector has not answered', age: ' for ' + duration(silence) };
@@ -328,15 +368,18 @@ function Page() {
   const here = place();
   const answer = state.answer && state.answer.section === here.section ? state.answer : null;
   const { title, about, urgent, Summary, unlisted } = SECTIONS[here.section];
-  const live = state.answer && !trouble();
+  // An answer for another section, or from before the tab was hidden, says nothing about the present.
+  const isCurrent = answer && Date.now() - state.answered < (SILENT_SECONDS + 1) * 1000;
+  const [tone, liveness] = trouble() ? ['off', 'not live'] : isCurrent ? ['', 'live'] : ['off loading', 'loading'];
+  const search = here.search.trim();
   return html`
     <header class="top">
       <a class="brand" href="#"><img src="icon.svg" alt="" /> Quorate</a>
       ${cluster() && html`<strong class="cluster" title=${'Cluster ' + cluster()}>${cluster()}</strong>`}
       <span class="place" title=${backend()}>${backend()}</span>
-      <input type="search" placeholder="Search all names" aria-label="Search all names" value=${here.search}
+      <input type="search" placeholder="Search names and holders" aria-label="Search names and holders" value=${here.search}
              onInput=${(e) => go({ search: e.target.value, from: 0 }, true)} />
-      <span class=${'live ' + (live ? '' : 'off')}>${live ? 'live' : 'not live'}</span>
+      <span class=${'live ' + tone}>${liveness}</span>
     </header>
     <${Sections} here=${here} />
     <main tabindex="-1">
@@ -348,13 +391,15 @@ function Page() {
       ${answer && answer.problem && html`<p class="alarm">${answer.problem}</p>`}
       ${answer && Summary && html`<${Summary} answer=${answer} />`}
       ${answer ? html`<${Table} here=${here} answer=${answer} />` : !state.failure && html`<p class="empty">Loading …</p>`}
-      ${answer && unlisted && here.search && !answer.rows.some((row) => row.name === here.search)
-        && html`<p><button class="unlisted" data-name=${encodeURIComponent(here.search)} onClick=${() => choose(here.search)}>Show “${here.search}”</button></p>`}
+      ${answer && unlisted && search && !answer.rows.some((row) => row.name === search) && html`<p>
+        <button class="unlisted" data-name=${encodeURIComponent(search)} onClick=${() => choose(search)}>
+          Show “${search}”</button></p>`}
     </main>
     <${Details} here=${here} answer=${answer} />
     <${Announcer} key="announcer" />
     <${Dialog} key="dialog" />
-    ${state.config && html`<${ConfigDialog} key="config" ...${state.config} place=${backend()} onClose=${close} />`}`;
+    ${state.config && html`<${ConfigDialog} key="config" ...${state.config} place=${backend()}
+      operator=${state.answer.operator} onClose=${close} />`}`;
 }
 
 const home = () => document.querySelector('aside') ?? document.querySelector('main');
@@ -375,7 +420,6 @@ function moveFocus(before) {
 
 function draw() {
   const focused = document.activeElement ?? document.body;
-  if (state.section !== place().section) forgetResults();
   document.title = [SECTIONS[place().section].title, cluster(), backend(), 'Quorate'].filter(Boolean).map(visible).join(' · ');
   render(html`<${Page} />`, document.body);
   moveFocus(focused);
@@ -399,7 +443,11 @@ addEventListener('keydown', (e) => {
     go({ item: null });
   }
 });
-document.addEventListener('visibilitychange', () => document.hidden || refresh());
+document.addEventListener('visibilitychange', () => {
+  if (document.hidden) return;
+  draw();
+  refresh();
+});
 // A slow answer must arrive before the next question, which would make it worthless.
 setInterval(() => document.hidden || (state.waitingSince === null ? refresh() : draw()), 1000);
 document.body.textContent = '';

@@ -32,7 +32,10 @@ export const ON_ITS_WAY = 'The request is on its way, and cannot be taken back.'
 
 export const token = () => sessionStorage.getItem('token');
 
-/** Returns the answer, or throws an error with a message for the operator. */
+/**
+ * Returns the answer, or throws an error with a message for the operator. If the state has changed since the operator
+ * saw it, the error's `present` has the fields of an order for the new state.
+ */
 export async function post(path, order) {
   let answer;
   try {
@@ -41,7 +44,7 @@ export async function post(path, order) {
   } catch (e) {
     throw new Error('The inspector does not answer' + (path === 'api/act' ? '. The action may have happened, so check before you repeat it.' : ''));
   }
-  if (answer.error) throw new Error(answer.error);
+  if (answer.error) throw Object.assign(new Error(answer.error), { present: answer.present });
   return answer;
 }
 
@@ -65,6 +68,11 @@ export const plural = (count, one, many) => number(count) + ' ' + (count === 1 ?
 
 export function Badge({ tone, children }) {
   return html`<span class=${'badge ' + (tone || '')}>${children}</span>`;
+}
+
+/** Says that the server has cut a list short. */
+export function Rest({ shown, total }) {
+  return shown < total && html`<p class="soft">This list shows the first ${number(shown)} of ${number(total)}.</p>`;
 }
 
 const known = (samples) => samples.filter((value) => value !== undefined);

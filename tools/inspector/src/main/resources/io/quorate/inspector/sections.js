@@ -1,4 +1,4 @@
-import { html, Badge, Spark, duration, number, plural, since, time } from './parts.js';
+import { html, Badge, Rest, Spark, duration, number, plural, since, time } from './parts.js';
 import { ConfigDetails } from './config.js';
 
 const soft = (text) => html`<span class="soft">${text}</span>`;
@@ -58,7 +58,8 @@ function BreakerRow({ row, spark }) {
   return html`
     <td class="name">${row.name}</td>
     <td>${row.override ? html`<${Badge} tone="bad">overridden<//> <span class="soft">${row.override.reason}</span>
-      <span class="soft small">${applies(row.override)}</span>` : html`<${Badge} tone=${tone}>${text}<//>`}</td>
+      <span class="soft small">${applies(row.override)}</span>
+      ${row.similar.length > 0 && html`<span class="soft small">no instance is known to use this name</span>`}` : html`<${Badge} tone=${tone}>${text}<//>`}</td>
     <td class="last">${spark}</td>`;
 }
 
@@ -119,20 +120,22 @@ function SessionRow({ row }) {
 }
 
 function AuditRow({ row }) {
+  // The record of an ended session has the name of its client as the replaced state.
+  const about = row.action === 'session end' ? row.replaced : row.kind;
   return html`
     <td class="number"><span title=${time(row.at)}>${since(row.at)} ago</span></td>
     <td>${row.statedOperator || soft(row.statedClient)}</td>
     <td class="name">${row.action}</td>
-    <td>${row.target}${row.kind && html`<span class="soft small">${row.kind}</span>`}</td>
+    <td>${row.target}${about && html`<span class="soft small">${about}</span>`}</td>
     <td class="last optional">${row.reason || soft('–')}</td>`;
 }
 
 // ---- details: act opens the dialog of an action, and is missing if actions are switched off
 
-/** Returns what an eviction does to a client. A waiter may become the holder while the dialog is open. */
+/** Returns what an eviction does to a client. */
 function eviction(owner, holds, section, name) {
   const late = 'may keep working for a moment: only guards and fencing tokens stop its last writes.';
-  if (!holds) return `${owner} loses its place in the queue of “${name}”. No other client is affected. If its turn has come in the meantime, it is still evicted, and ${late}`;
+  if (!holds) return `${owner} loses its place in the queue of “${name}”. No other client is affected.`;
   if (section === 'JOB') return `The next instance takes over “${name}”. A run on ${owner} is asked to stop, but ${late}`;
   if (section === 'SEMAPHORE') return `The permits of ${owner} for “${name}” are free at once. ${owner} ${late}`;
   if (section === 'READ_WRITE_LOCK') return `The next client gets “${name}” as soon as no other holder excludes it. ${owner} ${late}`;
@@ -143,7 +146,8 @@ function Contender({ each, place, holds, section, name, act }) {
   const evict = () =>
     act({
       action: 'evict', kind: section, name, token: each.token, title: 'Evict ' + each.owner,
-      text: eviction(each.owner, holds, section, name),
+      holds: String(holds), seen: each.owner + (holds ? ' is a holder' : ' waits'),
+      text: (task) => eviction(each.owner, task.holds === 'true', section, name),
     });
   return html`<li>
     <span class="place">${place}</span>
@@ -157,32 +161,43 @@ function Contender({ each, place, holds, section, name, act }) {
   </li>`;
 }
 
-function Contenders({ all, holders, first, ...rest }) {
-  return html`<ol class="queue">${all.map((each, i) => html`<${Contender} key=${each.token} each=${each} place=${first || i + 1} holds=${i < holders} ...${rest} />`)}</ol>`;
+function Contenders({ all, total, holders, first, ...rest }) {
+  return html`<ol class="queue">${all.map((each, i) => html`<${Contender} key=${each.token} each=${each} place=${first || i + 1} holds=${i < holders} ...${rest} />`)}</ol>
+    <${Rest} shown=${all.length} total=${total} />`;
 }
 
 function QueueDetails({ section, item, act }) {
   const { name } = item;
-  const ask = () => act({ action: 'ask', kind: section, name, title: 'Ask to let go', text: 'The holder receives your reason, and decides whether to release it.' });
-  const clear = () => act({ action: 'clear-permits', name, title: 'End the override', text: 'The number of permits in the code counts again.' });
+  const ask = () => act({
+    action: 'ask', kind: section, name, ...item.seenHolders, title: 'Ask to let go',
+    text: 'The holder receives your reason, and decides whether to release it. A later holder is not asked.',
+  });
+  const clear = () => act({
+    action: 'clear-permits', name, seen: item.seen, title: 'End the override',
+    text: 'The number of permits in the code counts again.',
+  });
   return html`
     ${item.override !== undefined && html`<p>An override allows ${plural(item.override, 'permit', 'permits')}, whatever the code says.</p>
       ${act && html`<p class="buttons"><button onClick=${clear}>End the override</button></p>`}`}
     <h3>${item.holders.length > 1 ? 'Holders' : 'Holder'}</h3>
-    <${Contenders} all=${item.holders} holders=${item.holders.length} first="●" section=${section} name=${name} act=${act} />
+    <${Contenders} all=${item.holders} total=${item.holderCount} holders=${item.holders.length}
+      first="●" section=${section} name=${name} act=${act} />
     ${act && section !== 'LEADERSHIP' && item.holders.length > 0 && html`<button onClick=${ask}>Ask to let go</button>`}
     <h3>Waiting: ${number(item.waiting)}</h3>
-    <${Contenders} all=${item.waiters} holders=${0} section=${section} name=${name} act=${act} />`;
+    <${Contenders} all=${item.waiters} total=${item.waiting} holders=${0}
+      section=${section} name=${name} act=${act} />`;
 }
 
 function JobDetails({ section, item, act }) {
-  const { name } = item;
+  const { name, seen } = item;
+  const button = (action, title, text) =>
+    html`<button onClick=${() => act({ action, name, seen, title, text })}>${title}</button>`;
   return html`
     ${act && html`<p class="buttons">
-      <button onClick=${() => act({ action: 'run', name, title: 'Run now', text: 'One instance begins a run as soon as it can, also if the job is paused.' })}>Run now</button>
+      ${button('run', 'Run now', 'One instance begins a run as soon as it can, also if the job is paused.')}
       ${item.paused
-        ? html`<button onClick=${() => act({ action: 'resume', name, title: 'Resume', text: 'The job runs again at its next due time.' })}>Resume</button>`
-        : html`<button onClick=${() => act({ action: 'pause', name, title: 'Pause', text: 'No instance starts a run until you resume the job. A run in progress continues.' })}>Pause</button>`}
+        ? button('resume', 'Resume', 'The job runs again at its next due time.')
+        : button('pause', 'Pause', 'No instance starts a run until you resume the job. A run in progress continues.')}
     </p>`}
     <h3>Schedule</h3>
     <p>${schedule(item) || soft('unknown')}</p>
@@ -191,7 +206,8 @@ function JobDetails({ section, item, act }) {
     <h3>Instances</h3>
     ${item.instances > 0 && html`<p class="soft">The first one starts the next run.</p>`}
     ${item.instances === 0 && html`<p class="soft">None. Start an instance of the application.</p>`}
-    <${Contenders} all=${[...item.holders, ...item.waiters]} holders=${item.holders.length} section=${section} name=${name} act=${act} />
+    <${Contenders} all=${[...item.holders, ...item.waiters]} total=${item.instances}
+      holders=${item.holders.length} section=${section} name=${name} act=${act} />
     <h3>Latest runs</h3>
     <ul class="plain">${item.runs.map((run) => html`<li key=${run.due + run.outcome}>
       <${Badge} tone=${outcomeTone(run.outcome)}>${run.outcome.toLowerCase()}<//> ${time(run.due)}
@@ -204,6 +220,7 @@ function ShardsDetails({ item }) {
   const most = Math.max(1, ...Object.values(item.shares));
   return html`
     ${item.unowned.length > 0 && html`<h3>Without an owner</h3><p>${item.unowned.join(', ')}</p>`}
+    <${Rest} shown=${item.unowned.length} total=${item.unownedCount} />
     <h3>Owners</h3>
     <ul class="plain">${Object.entries(item.shares).map(([owner, count]) => html`<li key=${owner} class="line">
       <strong>${owner}</strong><span class="number"><progress value=${count} max=${most}></progress> ${count}</span></li>`)}
@@ -214,7 +231,8 @@ function GroupDetails({ item }) {
   return html`<h3>Members</h3>
     <ul class="plain">${item.instances.map((each) => html`<li key=${each.session + each.since}>
       <strong>${each.owner}</strong> <span class="soft">joined ${since(each.since)} ago · session <code>${each.session}</code></span></li>`)}
-    </ul>`;
+    </ul>
+    <${Rest} shown=${item.instances.length} total=${item.members} />`;
 }
 
 function BreakerLimit({ answer }) {
@@ -223,10 +241,16 @@ function BreakerLimit({ answer }) {
 }
 
 function BreakerDetails({ item, act }) {
-  const { name, override } = item;
-  const button = (action, title, text) => html`<button onClick=${() => act({ action, name, title, text })}>${title}</button> `;
+  const { name, override, seen, similar } = item;
+  const unused = item.open === 0 && `No instance is known to use the name “${name}”.`;
+  const warning = unused && unused + (similar.length > 0 ? ` Did you mean “${similar.join('” or “')}”?` : '');
+  const button = (action, title, text) =>
+    html`<button onClick=${() => act({ action, name, seen, title, text, warning })}>${title}</button> `;
+  const link = (item) => html`<a href=${'#' + new URLSearchParams({ section: 'CIRCUIT_BREAKER', item })}>${item}</a>`;
   const about = item.open > 0 && 'An open instance tests the service from time to time, and closes if its calls succeed.';
   return html`
+    ${unused && html`<p class="warning">${unused}${similar.length > 0
+      && html` Did you mean ${similar.map((other, i) => html`${i > 0 && ' or '}${link(other)}`)}?`}</p>`}
     <p>${override ? applies(override) : 'No override applies'}.</p>
     ${!override && about && html`<p>${about}</p>`}
     ${act && html`<p class="buttons">
@@ -235,7 +259,8 @@ function BreakerDetails({ item, act }) {
       ${override && button('clear', 'End the override', 'The breaker decides by itself again.')}</p>`}
     <h3>Open instances</h3>
     ${item.instances.length === 0 && html`<p class="soft">None is known. Closed breakers report nothing, and an instance reports only a limited number of open ones. Check the name before you act.</p>`}
-    <ul class="plain">${item.instances.map((each, index) => html`<li key=${index}><strong>${each}</strong></li>`)}</ul>`;
+    <ul class="plain">${item.instances.map((each, index) => html`<li key=${index}><strong>${each}</strong></li>`)}</ul>
+    <${Rest} shown=${item.instances.length} total=${item.open} />`;
 }
 
 function Tasks({ title, count, tasks }) {
@@ -243,13 +268,15 @@ function Tasks({ title, count, tasks }) {
     <ul class="plain">${tasks.map((task) => html`<li key=${task.id}>
       <code>${task.id}</code> <strong>${task.consumer}</strong>
       <span class="soft small">for ${since(task.since)} · ${plural(task.deliveries, 'delivery', 'deliveries')}</span>
-    </li>`)}</ul>`;
+    </li>`)}</ul>
+    <${Rest} shown=${tasks.length} total=${count} />`;
 }
 
 function TaskQueueDetails({ item }) {
   return html`
     <h3>Consumers: ${number(item.consumers)}</h3>
     <ul class="plain">${item.owners.map((owner) => html`<li><strong>${owner}</strong></li>`)}</ul>
+    <${Rest} shown=${item.owners.length} total=${item.consumers} />
     <${Tasks} title="Set aside" count=${item.setAside} tasks=${item.setAsideTasks} />
     <${Tasks} title="Taken" count=${item.taken} tasks=${item.takenTasks} />
     <${Tasks} title="Waiting" count=${item.waiting} tasks=${item.waitingTasks} />`;
@@ -260,7 +287,8 @@ function ServiceDetails({ item }) {
     <ul class="plain">${item.instances.map((each) => html`<li>
       <strong>${each.endpoint}</strong> ${each.draining && html`<${Badge} tone="busy">drains<//>`}
       <span class="soft small">${each.zone && each.zone + ' · '}weight ${each.weight}</span></li>`)}
-    </ul>`;
+    </ul>
+    <${Rest} shown=${item.instances.length} total=${item.serving + item.draining} />`;
 }
 
 function MemberDetails({ item }) {
@@ -274,13 +302,17 @@ function MemberDetails({ item }) {
 
 function SessionDetails({ item, act }) {
   const { name } = item;
-  const end = () => act({ action: 'end', name, title: 'End this session', text: 'The client loses everything that it owns, and continues with a new session.' });
+  const end = () => act({
+    action: 'end', name, title: 'End this session',
+    text: `${item.owner || 'The client'} loses everything that it owns, and continues with a new session.`,
+  });
   return html`
     <p class="soft">${item.owner}</p>
     ${act && (item.canEnd
       ? html`<p class="buttons"><button class="danger" onClick=${end}>End this session</button></p>`
       : html`<p class="soft">On this backend, only the client itself can end its session. Stop that process, or evict it from its locks and elections.</p>`)}
     <h3>Owns</h3>
+    <${Rest} shown=${item.keys.length} total=${item.entries} />
     <ul class="plain">${item.keys.map((key) => html`<li key=${key}><code>${key}</code></li>`)}</ul>`;
 }
 
@@ -337,7 +369,7 @@ export const SECTIONS = {
     heads: ['Name', 'State', ''], Summary: BreakerLimit, Row: BreakerRow, Details: BreakerDetails,
     measure: { label: 'Open instances', value: (row) => row.open, text: number, tone: 'bad' },
     empty: 'No breaker is open. To override a closed one, search for its exact name.',
-    unlisted: (name) => ({ name, open: 0, instances: [] }),
+    unlisted: true,
     icon: 'M9 2 4 9h3.5L7 14l5-7H8.5z',
   },
   CONFIG: {

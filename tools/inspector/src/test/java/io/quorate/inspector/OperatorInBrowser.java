@@ -25,12 +25,29 @@ abstract class OperatorInBrowser extends PageInBrowser {
 
     /** Presses the first button of the panel with this label, and confirms its dialog. */
     void actAsMaria(String button, String name) {
+        openDialog(button);
+        confirm(name);
+        awaitNoDialog();
+    }
+
+    /** Presses the first button of the panel with this label, and enters a name and a reason. */
+    void openDialog(String button) {
         clickWhenShown("//aside//button[contains(., '" + button + "')]");
+        enterNameAndReason();
+    }
+
+    void enterNameAndReason() {
         awaitElement("dialog[open]");
         browser.findElement(By.name("operator")).clear();
         browser.findElement(By.name("operator")).sendKeys("Maria");
         browser.findElement(By.name("reason")).sendKeys("incident 17");
+    }
+
+    void confirm(String name) {
         browser.findElement(By.name("confirmed")).sendKeys(name + "\n");
+    }
+
+    void awaitNoDialog() {
         page().until(() -> browser.findElements(By.cssSelector("dialog[open]")).isEmpty());
     }
 }

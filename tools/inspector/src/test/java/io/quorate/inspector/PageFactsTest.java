@@ -2,7 +2,9 @@ package io.quorate.inspector;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.AuditRecord;
 import io.quorate.Quorate;
+import io.quorate.SessionId;
 import io.quorate.job.Schedule;
 import io.quorate.job.ScheduledJob;
 import io.quorate.lease.LockLease;
@@ -16,6 +18,7 @@ import io.quorate.support.Full;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.openqa.selenium.By;
@@ -150,9 +153,105 @@ final class PageFactsTest extends OperatorInBrowser {
         assertThat(text()).doesNotContain("End this session").contains("Stop that process");
     }
 
+    @Test
+    void dialogAndAuditRecordNameTheClientOfASession() throws Exception {
+        clients.get(0).lock("orders").acquire();
+        String session = sessionOfTheHolder();
+        clients.add(Quorate.builder().open(new KnowingOnlyAddresses(ensemble.backend())));
+        inspect(clients.get(4));
+        showToMaria("section=SESSIONS&item=" + session);
+        openDialog("End this session");
+        String dialog = browser.findElement(By.cssSelector("dialog[open]")).getText();
+
+        confirm(session);
+
+        awaitText("main", "Done");
+        assertThat(clients.get(4).admin().auditLog())
+                .extracting(AuditRecord::replaced)
+                .containsExactly("shop-1");
+        assertThat(dialog).contains("shop-1");
+        show("section=AUDIT");
+        awaitText("tbody", "session end", "shop-1");
+    }
+
+    @Test
+    void sessionWithManyEntriesSaysHowManyAreLeftOut() throws Exception {
+        for (int i = 0; i < 215; i++) {
+            clients.get(0).lock("orders/" + i).acquire();
+        }
+        clients.get(0).lock("orders").acquire();
+
+        show("section=SESSIONS&item=" + sessionOfTheHolder());
+
+        awaitText("aside", "first 200 of 216");
+    }
+
+    @Test
+    void operatorOfTheOptionsIsOfferedAndRecorded() throws Exception {
+        clients.get(0).lock("orders").acquire();
+        inspector.close();
+        inspector = Inspector.start(
+                clients.get(3),
+                InspectorOptions.builder().actions(true).operator("Carol").build());
+        showToMaria("section=LOCK&item=orders");
+        clickWhenShown("//aside//button[. = 'Evict']");
+        awaitElement("dialog[open]");
+        assertThat(browser.findElement(By.name("operator")).getDomProperty("value"))
+                .isEqualTo("Carol");
+        browser.findElement(By.name("operator")).clear();
+        browser.findElement(By.name("reason")).sendKeys("it hangs");
+
+        confirm("orders");
+
+        awaitText("main", "Done");
+        show("section=AUDIT");
+        awaitText("tbody", "Carol (inspector)");
+    }
+
     private String sessionOfTheHolder() throws InterruptedException {
         var holder = clients.get(0).lock("orders").view().holder().orElseThrow();
         return Long.toHexString(holder.session().value());
+    }
+
+    /** Names each session by its address, as {@code quorate serve} does for the clients of its ZooKeeper port. */
+    private record KnowingOnlyAddresses(Backend backend) implements Backend {
+
+        @Override
+        public CompletableFuture<Session> open(SessionOptions options) {
+            return backend.open(options);
+        }
+
+        @Override
+        public Capabilities capabilities() {
+            return backend.capabilities();
+        }
+
+        @Override
+        public CompletableFuture<BackendView> describe() {
+            return backend.describe();
+        }
+
+        @Override
+        public CompletableFuture<List<OpenSession>> sessions() {
+            Optional<String> address = Optional.of("zookeeper-client-127.0.0.1");
+            return backend.sessions()
+                    .thenApply(all -> all.stream()
+                            .map(each -> new OpenSession(each.id(), address, each.timeout(), each.entries()))
+                            .toList());
+        }
+
+        @Override
+        public boolean canEndSessions() {
+            return true;
+        }
+
+        @Override
+        public CompletableFuture<Void> endSession(SessionId session) {
+            return backend.endSession(session);
+        }
+
+        @Override
+        public void close() {}
     }
 
     /** Lists sessions but cannot end them, like ZooKeeper. */

@@ -2,20 +2,11 @@ package io.quorate.inspector;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.job.Schedule;
 import io.quorate.lease.LockLease;
-import io.quorate.spi.Backend;
-import io.quorate.spi.BackendView;
-import io.quorate.spi.Capabilities;
-import io.quorate.spi.Read;
-import io.quorate.spi.Session;
-import io.quorate.spi.SessionOptions;
 import io.quorate.support.Full;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -299,44 +290,5 @@ final class PageFeedbackTest extends PageInBrowser {
                 });
                 """, selector);
         assertThat(isInView).as(selector + " is in view").isEqualTo(true);
-    }
-
-    /** Keeps its sessions connected while it answers no read of an entry, like a process that was just stopped. */
-    private static final class FreezingBackend implements Backend {
-
-        volatile CompletableFuture<Boolean> thaw = CompletableFuture.completedFuture(true);
-
-        private final Backend backend;
-
-        FreezingBackend(Backend backend) {
-            this.backend = backend;
-        }
-
-        @Override
-        public CompletableFuture<Session> open(SessionOptions options) {
-            return backend.open(options).thenApply(this::freezing);
-        }
-
-        private Session freezing(Session session) {
-            InvocationHandler handler =
-                    (proxy, method, arguments) -> method.getName().equals("get")
-                            ? thaw.thenCompose(thawed -> session.get((Key) arguments[0], (Read) arguments[1]))
-                            : method.invoke(session, arguments);
-            return (Session)
-                    Proxy.newProxyInstance(Session.class.getClassLoader(), new Class<?>[] {Session.class}, handler);
-        }
-
-        @Override
-        public Capabilities capabilities() {
-            return backend.capabilities();
-        }
-
-        @Override
-        public CompletableFuture<BackendView> describe() {
-            return backend.describe();
-        }
-
-        @Override
-        public void close() {}
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.config.ConfigUpdate;
 import io.quorate.support.Full;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.openqa.selenium.Alert;
 import org.openqa.selenium.By;
@@ -57,6 +58,47 @@ final class PageNavigationTest extends OperatorInBrowser {
 
         awaitText("h1", "Jobs");
         assertThat(browser.findElements(By.cssSelector("dialog[open]"))).isEmpty();
+    }
+
+    @Test
+    void sectionNamedLikeAPropertyOfObjectsShowsTheLocks() throws Exception {
+        clients.get(0).lock("orders").acquire();
+        for (String section : List.of("constructor", "__proto__", "toString")) {
+            browser.get("about:blank");
+
+            show("section=" + section);
+
+            awaitText("main", "Locks", "orders");
+        }
+    }
+
+    @Test
+    void nextPageOpensAtItsTopOnAPhone() throws Exception {
+        for (int i = 100; i < 220; i++) {
+            clients.get(0).lock("orders/" + i).acquire();
+        }
+        resize(390, 640, "light");
+        show("section=LOCK");
+        awaitText(".pages", "1 to 50 of 120");
+
+        clickWhenShown("//button[. = 'Next']");
+
+        awaitText(".pages", "51 to 100");
+        assertThat(browser.executeScript("return scrollY")).isEqualTo(0L);
+    }
+
+    @Test
+    void resultDoesNotFollowToTheNextPanel() throws Exception {
+        clients.get(0).lock("orders").acquire();
+        clients.get(1).lock("payments").acquire();
+        showToMaria("section=LOCK&item=orders");
+        actAsMaria("Ask to let go", "orders");
+        awaitText("main", "Done");
+
+        show("section=LOCK&item=payments");
+
+        awaitText("aside", "shop-2");
+        assertThat(text()).doesNotContain("Done");
     }
 
     private void openEditor() throws InterruptedException {

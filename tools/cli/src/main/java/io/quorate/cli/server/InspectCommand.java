@@ -7,9 +7,12 @@ import io.quorate.cli.process.Signals;
 import io.quorate.inspector.Inspector;
 import io.quorate.inspector.InspectorOptions;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParseResult;
 
 /** Shows the inspector of any backend. */
 @Command(name = "inspect", description = "Shows the backend on a web page, until it is stopped.")
@@ -32,14 +35,15 @@ public final class InspectCommand extends Subcommand implements Callable<Integer
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        InspectorOptions options = InspectorOptions.builder()
-                .port(port)
-                .actions(actions)
-                .configValues(configValues)
-                .build();
+        InspectorOptions.Builder options =
+                InspectorOptions.builder().port(port).actions(actions).configValues(configValues);
+        // The default of --operator is the login of this process, but several people may use the page.
+        if (isOperatorNamed()) {
+            options.operator(parent.operator().name());
+        }
         try (Signals signals = new Signals();
                 Quorate quorate = open();
-                Inspector inspector = Inspector.start(quorate, options)) {
+                Inspector inspector = Inspector.start(quorate, options.build())) {
             parent.output()
                     .line(
                             inspector.operatorUri().toString(),
@@ -47,6 +51,11 @@ public final class InspectCommand extends Subcommand implements Callable<Integer
             signals.await();
         }
         return 0;
+    }
+
+    private boolean isOperatorNamed() {
+        return Stream.iterate(spec.root().commandLine().getParseResult(), Objects::nonNull, ParseResult::subcommand)
+                .anyMatch(command -> command.hasMatchedOption("--operator"));
     }
 
     /** Continues without a session if the backend does not serve, because the page of the members shows the cause. */

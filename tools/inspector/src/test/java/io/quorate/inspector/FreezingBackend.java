@@ -1,0 +1,52 @@
+package io.quorate.inspector;
+
+import io.quorate.spi.Backend;
+import io.quorate.spi.BackendView;
+import io.quorate.spi.Capabilities;
+import io.quorate.spi.Session;
+import io.quorate.spi.SessionOptions;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.util.concurrent.CompletableFuture;
+
+/** Keeps its sessions connected while it answers no read, like a process that was just stopped. */
+final class FreezingBackend implements Backend {
+
+    volatile CompletableFuture<Boolean> thaw = CompletableFuture.completedFuture(true);
+
+    private final Backend backend;
+
+    FreezingBackend(Backend backend) {
+        this.backend = backend;
+    }
+
+    @Override
+    public CompletableFuture<Session> open(SessionOptions options) {
+        return backend.open(options).thenApply(this::freezing);
+    }
+
+    private Session freezing(Session session) {
+        InvocationHandler handler = (proxy, method, arguments) -> {
+            Object result = method.invoke(session, arguments);
+            return result instanceof CompletableFuture<?> read
+                            && method.getName().matches("get|list|snapshot")
+                    ? read.thenCompose(answer -> thaw.thenApply(thawed -> answer))
+                    : result;
+        };
+        return (Session)
+                Proxy.newProxyInstance(Session.class.getClassLoader(), new Class<?>[] {Session.class}, handler);
+    }
+
+    @Override
+    public Capabilities capabilities() {
+        return backend.capabilities();
+    }
+
+    @Override
+    public CompletableFuture<BackendView> describe() {
+        return backend.describe();
+    }
+
+    @Override
+    public void close() {}
+}
