@@ -224,7 +224,8 @@ async function send(title, order, isOpen) {
     Object.assign(notice, result(await post('api/act', order)));
     if (isOpen()) close();
   } catch (e) {
-    Object.assign(notice, { tone: 'alarm', text: `${subject}: ${e.message}${e.present ? ' Now: ' + e.present.seen : ''}` });
+    const now = e.present ? ' Now: ' + e.present.seen : '';
+    Object.assign(notice, { tone: 'alarm', text: `${subject}: ${e.message}${now}` });
     if (!isOpen()) return;
     state.notices = state.notices.filter((each) => each !== notice);
     throw e;
@@ -377,8 +378,8 @@ function Page() {
       <a class="brand" href="#"><img src="icon.svg" alt="" /> Quorate</a>
       ${cluster() && html`<strong class="cluster" title=${'Cluster ' + cluster()}>${cluster()}</strong>`}
       <span class="place" title=${backend()}>${backend()}</span>
-      <input type="search" placeholder="Search names and holders" aria-label="Search names and holders" value=${here.search}
-             onInput=${(e) => go({ search: e.target.value, from: 0 }, true)} />
+      <input type="search" placeholder="Search names and holders" aria-label="Search names and holders"
+             value=${here.search} onInput=${(e) => go({ search: e.target.value, from: 0 }, true)} />
       <span class=${'live ' + tone}>${liveness}</span>
     </header>
     <${Sections} here=${here} />

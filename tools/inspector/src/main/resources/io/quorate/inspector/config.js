@@ -397,7 +397,10 @@ function Answers({ check, obstacle }) {
  */
 export class ConfigDialog extends Component {
   dialog = createRef();
-  state = { target: 'all', instances: [], percent: '10', stages: '1,25%', bake: '1m', operator: '', reason: '', confirmed: '' };
+  state = {
+    target: 'all', instances: [], percent: '10', stages: '1,25%', bake: '1m',
+    operator: this.props.operator ?? '', reason: '', confirmed: '',
+  };
 
   componentDidMount() {
     this.dialog.current.showModal();

@@ -59,7 +59,8 @@ function BreakerRow({ row, spark }) {
     <td class="name">${row.name}</td>
     <td>${row.override ? html`<${Badge} tone="bad">overridden<//> <span class="soft">${row.override.reason}</span>
       <span class="soft small">${applies(row.override)}</span>
-      ${row.similar.length > 0 && html`<span class="soft small">no instance is known to use this name</span>`}` : html`<${Badge} tone=${tone}>${text}<//>`}</td>
+      ${row.similar.length > 0 && html`<span class="soft small">no instance is known to use this name</span>`}`
+      : html`<${Badge} tone=${tone}>${text}<//>`}</td>
     <td class="last">${spark}</td>`;
 }
 
@@ -162,7 +163,8 @@ function Contender({ each, place, holds, section, name, act }) {
 }
 
 function Contenders({ all, total, holders, first, ...rest }) {
-  return html`<ol class="queue">${all.map((each, i) => html`<${Contender} key=${each.token} each=${each} place=${first || i + 1} holds=${i < holders} ...${rest} />`)}</ol>
+  return html`<ol class="queue">${all.map((each, i) => html`<${Contender} key=${each.token} each=${each}
+      place=${first || i + 1} holds=${i < holders} ...${rest} />`)}</ol>
     <${Rest} shown=${all.length} total=${total} />`;
 }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.AuditRecord;
 import io.quorate.Quorate;
 import io.quorate.SessionId;
+import io.quorate.config.ConfigUpdate;
 import io.quorate.job.Schedule;
 import io.quorate.job.ScheduledJob;
 import io.quorate.lease.LockLease;
@@ -192,7 +193,11 @@ final class PageFactsTest extends OperatorInBrowser {
         inspector.close();
         inspector = Inspector.start(
                 clients.get(3),
-                InspectorOptions.builder().actions(true).operator("Carol").build());
+                InspectorOptions.builder()
+                        .actions(true)
+                        .configValues(true)
+                        .operator("Carol")
+                        .build());
         showToMaria("section=LOCK&item=orders");
         clickWhenShown("//aside//button[. = 'Evict']");
         awaitElement("dialog[open]");
@@ -206,6 +211,13 @@ final class PageFactsTest extends OperatorInBrowser {
         awaitText("main", "Done");
         show("section=AUDIT");
         awaitText("tbody", "Carol (inspector)");
+        clients.get(0).configPublisher("prices").publish(ConfigUpdate.create().set("limit", "5"));
+        show("section=CONFIG&item=prices");
+        clickWhenShown("//aside//button[. = 'Edit']");
+        awaitElement(".config [name=operator]");
+        assertThat(browser.findElement(By.cssSelector(".config [name=operator]"))
+                        .getDomProperty("value"))
+                .isEqualTo("Carol");
     }
 
     private String sessionOfTheHolder() throws InterruptedException {

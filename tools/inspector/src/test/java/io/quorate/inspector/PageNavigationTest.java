@@ -42,7 +42,7 @@ final class PageNavigationTest extends OperatorInBrowser {
     void unsavedEditsAreKeptUntilTheOperatorAgrees() throws Exception {
         openEditor();
         browser.findElement(By.tagName("textarea")).sendKeys("0");
-        browser.executeScript("document.querySelector('dialog[open]').dataset.unsaved = ''");
+        awaitElement("[data-unsaved]");
         assertThat(asksBeforeUnload()).isTrue();
 
         answerAfter("history.back()").dismiss();
