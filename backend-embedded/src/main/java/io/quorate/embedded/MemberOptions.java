@@ -45,6 +45,7 @@ public final class MemberOptions {
     private final boolean bootstrap;
     private final MemberSecurity security;
     private final boolean allowInsecureNetwork;
+    private final boolean operatorAccess;
     private final OptionalInt zooKeeperPort;
     private final Optional<String> zooKeeperTlsAddress;
     private final ZooKeeperPortOptions zooKeeperOptions;
@@ -62,6 +63,7 @@ public final class MemberOptions {
         this.bootstrap = from.bootstrap;
         this.security = from.security;
         this.allowInsecureNetwork = from.allowInsecureNetwork;
+        this.operatorAccess = from.operatorAccess;
         this.zooKeeperPort = from.zooKeeperPort;
         this.zooKeeperTlsAddress = from.zooKeeperTlsAddress;
         this.zooKeeperOptions = Objects.requireNonNull(from.zooKeeperOptions, "zooKeeperOptions");
@@ -126,6 +128,7 @@ public final class MemberOptions {
         builder.bind = bind;
         builder.bootstrap = bootstrap;
         builder.allowInsecureNetwork = allowInsecureNetwork;
+        builder.operatorAccess = operatorAccess;
         builder.zooKeeperPort = zooKeeperPort;
         builder.zooKeeperTlsAddress = zooKeeperTlsAddress;
         builder.zooKeeperOptions = zooKeeperOptions;
@@ -172,6 +175,11 @@ public final class MemberOptions {
     /** Returns the value of {@link Builder#allowInsecureNetwork}. */
     public boolean allowInsecureNetwork() {
         return allowInsecureNetwork;
+    }
+
+    /** Returns the value of {@link Builder#operatorAccess}. */
+    public boolean operatorAccess() {
+        return operatorAccess;
     }
 
     /** Returns the value of {@link Builder#zooKeeperPort}. */
@@ -321,6 +329,7 @@ public final class MemberOptions {
                 + ", bootstrap=" + bootstrap
                 + ", security=" + security
                 + ", allowInsecureNetwork=" + allowInsecureNetwork
+                + ", operatorAccess=" + operatorAccess
                 + ", zooKeeperPort=" + zooKeeperPort
                 + ", zooKeeperTlsAddress=" + zooKeeperTlsAddress
                 + ", zooKeeperOptions=" + zooKeeperOptions
@@ -344,6 +353,7 @@ public final class MemberOptions {
         private boolean bootstrap = false;
         private MemberSecurity security;
         private boolean allowInsecureNetwork = false;
+        private boolean operatorAccess = true;
         private OptionalInt zooKeeperPort = OptionalInt.empty();
         private Optional<String> zooKeeperTlsAddress = Optional.empty();
         private ZooKeeperPortOptions zooKeeperOptions = ZooKeeperPortOptions.defaults();
@@ -435,6 +445,16 @@ public final class MemberOptions {
          */
         public Builder allowInsecureNetwork(boolean value) {
             this.allowInsecureNetwork = value;
+            return this;
+        }
+
+        /**
+         * Sets whether the command line can reach this member with a {@code member:} URI. The default is true. The
+         * member then listens on a free loopback port, and writes a secret into its directory. A user who can read that
+         * file can read and change all data, and no other user gets in.
+         */
+        public Builder operatorAccess(boolean value) {
+            this.operatorAccess = value;
             return this;
         }
 

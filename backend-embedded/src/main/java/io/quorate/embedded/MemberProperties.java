@@ -59,6 +59,7 @@ final class MemberProperties {
                 "connection.timeout", time -> options.connectionTimeout(time).build());
         settings.time("start.timeout", time -> options.startTimeout(time).build());
         options.allowInsecureNetwork(settings.flag("allow.insecure.network", false))
+                .operatorAccess(settings.flag("operator.access", true))
                 .snapshotRecords(
                         (int) settings.number("snapshot.records", base.snapshotRecords(), 1, Integer.MAX_VALUE))
                 .snapshotBytes(settings.number("snapshot.bytes", base.snapshotBytes(), 1, Long.MAX_VALUE));

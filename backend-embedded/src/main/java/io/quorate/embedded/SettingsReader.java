@@ -58,6 +58,7 @@ final class SettingsReader {
             "tls.identity",
             "tls.member.ID",
             "allow.insecure.network",
+            "operator.access",
             "zookeeper.port",
             "zookeeper.tls.address",
             "zookeeper.max.request.bytes",

@@ -162,7 +162,10 @@ public final class ZooKeeperPortOptions {
     /** Returns the options in the form that the port's classes read. */
     PortSettings settings() {
         return new PortSettings(
-                maxRequestBytes, new PortAccess(openPaths, trustedSubjects, superSubject, superDigest), ownUserOnly);
+                maxRequestBytes,
+                new PortAccess(openPaths, trustedSubjects, superSubject, superDigest),
+                ownUserOnly,
+                false);
     }
 
     /** Returns the options without the digest of the super user. */

@@ -29,6 +29,7 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
             "io.quorate.embedded.ScheduledBackups",
             "io.quorate.embedded.internal.member.EnsembleLoop",
             "io.quorate.embedded.internal.member.StorageThreads",
+            "io.quorate.embedded.internal.operator.OperatorPort",
             "io.quorate.embedded.internal.session.EventLoopThreads",
             "io.quorate.embedded.internal.transport.tcp.TransportThreads",
             "io.quorate.embedded.internal.zookeeper.PortServer");
@@ -46,6 +47,7 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
                 // These poll or retry real threads, name servers and sockets.
                 "io.quorate.embedded.MemberHost",
                 "io.quorate.embedded.OwnAddressWait",
+                "io.quorate.embedded.internal.operator.OperatorGate",
                 "io.quorate.embedded.internal.transport.tcp.AddressProbes",
                 "io.quorate.embedded.internal.transport.tcp.ClusterStart",
                 "io.quorate.embedded.internal.transport.tcp.TcpNetwork",

@@ -26,9 +26,12 @@ final class MoveToMembersTest {
     private final TestBackends backends = new TestBackends();
 
     @Test
-    void refusalNamesTheSteps() {
-        assertThat(TestBackends.run(ExitStatus.FAILED, "move", "--uri", "embedded:", "--to", "member:1.properties"))
-                .contains("quorate serve --config FILE", "stop those processes", "on their directories");
+    void moveStartsNoMember(@TempDir Path directory) throws IOException {
+        String target = "member:" + TestBackends.memberSettings(directory);
+
+        assertThat(TestBackends.run(ExitStatus.FAILED, "move", "--uri", "embedded:", "--to", target))
+                .contains("no member has run on");
+        assertThat(directory.resolve("data")).doesNotExist();
     }
 
     @Test
@@ -54,8 +57,7 @@ final class MoveToMembersTest {
             }
             assertThat(printed).allSatisfy(line -> assertThat(line).startsWith("clients: zookeeper://"));
             TransferScene.succeeds(command("move")
-                            .replace(
-                                    "zookeeper://localhost:2181", printed.get(0).substring("clients: ".length()))
+                            .replace("quorate.properties", files.get(0).toString())
                             .replace("zookeeper://zk-1:2181/shop", source)
                     + " --yes");
             servers.forEach(Process::destroy);

@@ -9,6 +9,7 @@ class ThreadArchitectureTest {
 
     @Test
     void threadsInheritNothing() {
-        ThreadRules.checkModule();
+        // The event loop of a session calls this factory.
+        ThreadRules.checkModule("io.quorate.cli.connect.MemberHandles");
     }
 }

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -135,7 +136,7 @@ public final class SessionService {
     private long epoch;
 
     private @Nullable LeaderDuties leadership;
-    private @Nullable Observer observer;
+    private final List<Observer> observers = new CopyOnWriteArrayList<>();
     private long leaderConnection;
     private long version;
     private long lastRequestId;
@@ -153,9 +154,13 @@ public final class SessionService {
         return epoch != 0;
     }
 
-    /** Sets the observer, and replaces any earlier one. */
+    /** Adds an observer. */
     public void observe(Observer by) {
-        observer = by;
+        observers.add(by);
+    }
+
+    public void stopObserving(Observer by) {
+        observers.remove(by);
     }
 
     /** Returns the number of sessions that this member serves. */
@@ -230,9 +235,7 @@ public final class SessionService {
         changes.clear();
         controlsAt.clear();
         waiting.clear();
-        if (observer != null) {
-            observer.onEnd();
-        }
+        observers.forEach(Observer::onEnd);
     }
 
     private void drop(long session, Client client) {
@@ -542,7 +545,7 @@ public final class SessionService {
 
     /** Reports a transaction that was applied just now: first to watches, then to the session that asked for it. */
     void applied(Txn txn, long index) {
-        if (observer != null) {
+        for (Observer observer : observers) {
             observer.onApplied(txn, index);
         }
         if (isServing()) {

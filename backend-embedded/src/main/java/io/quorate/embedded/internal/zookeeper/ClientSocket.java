@@ -138,8 +138,13 @@ final class ClientSocket {
         } else if (count < 0) {
             throw new EOFException("the client has closed the connection");
         }
+        return split(bytes.flip());
+    }
+
+    /** Takes bytes of the client, and returns the frames that are complete now. */
+    List<ByteBuffer> split(ByteBuffer bytes) {
         int before = frames.heapBytes();
-        List<ByteBuffer> complete = frames.read(bytes.flip());
+        List<ByteBuffer> complete = frames.read(bytes);
         long arrived = 0;
         for (ByteBuffer frame : complete) {
             arrived += ClientFrameReader.heapBytes(frame);

@@ -203,6 +203,14 @@ final class MemberClients implements SessionService.Observer {
         List.copyOf(clients).forEach(ClientConnection::end);
     }
 
+    /** Closes all connections, and stops observing the member. */
+    void close() {
+        endAll();
+        if (observed != null) {
+            observed.sessionService().stopObserving(this);
+        }
+    }
+
     /** Ends a session if this member leads and a client of a port owns it. */
     void expire(long session) {
         member().filter(member -> member.state()

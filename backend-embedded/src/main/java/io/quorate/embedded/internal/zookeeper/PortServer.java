@@ -124,6 +124,29 @@ public final class PortServer implements AutoCloseable {
         return new PortServer(ensemble, settings, random, tls).begin(List.of(address));
     }
 
+    /**
+     * Starts a server that does not listen itself, but serves the connections that a gate {@linkplain #adopt passes
+     * on}.
+     *
+     * @param address the gate's address, for the only member of this process
+     */
+    public static PortServer openBehindGate(ServedEnsemble ensemble, InetSocketAddress address, RandomGenerator random)
+            throws IOException {
+        PortServer server = new PortServer(ensemble, PortSettings.BEHIND_GATE, random, null);
+        server.addMember(ensemble.ids().get(0), address);
+        return server.begin(List.of());
+    }
+
+    /**
+     * Takes over a connection from the gate. Do not call this during or after {@link #close}.
+     *
+     * @param first the bytes that the gate has read
+     */
+    public void adopt(SocketChannel channel, ByteBuffer first) throws IOException {
+        begin(channel, members.get(0), first);
+        selector.wakeup();
+    }
+
     private PortServer begin(List<InetSocketAddress> wanted) throws IOException {
         try {
             for (int i = 0; i < wanted.size(); i++) {
@@ -159,24 +182,22 @@ public final class PortServer implements AutoCloseable {
         try {
             channel.configureBlocking(false);
             channel.bind(address, BACKLOG);
-            InetSocketAddress bound = (InetSocketAddress) channel.getLocalAddress();
-            MemberClients clients = new MemberClients(
-                    ensemble,
-                    settings,
-                    resources,
-                    id,
-                    bound,
-                    faults,
-                    tls == null
-                            ? PendingConnections.LOOPBACK
-                            : PendingConnections.withTls(resources.memory().limit()));
-            channel.register(selector, SelectionKey.OP_ACCEPT, clients);
-            members.add(clients);
-            addresses.add(bound);
+            channel.register(
+                    selector, SelectionKey.OP_ACCEPT, addMember(id, (InetSocketAddress) channel.getLocalAddress()));
         } catch (IOException | RuntimeException e) {
             channel.close();
             throw e;
         }
+    }
+
+    private MemberClients addMember(int id, InetSocketAddress address) {
+        PendingConnections.Limits limits = tls == null
+                ? PendingConnections.LOOPBACK
+                : PendingConnections.withTls(resources.memory().limit());
+        MemberClients clients = new MemberClients(ensemble, settings, resources, id, address, faults, limits);
+        members.add(clients);
+        addresses.add(address);
+        return clients;
     }
 
     /** Returns the address of each member, in the order of their ids. */
@@ -265,7 +286,7 @@ public final class PortServer implements AutoCloseable {
                     return;
                 }
                 if (gate == null) {
-                    begin(channel, clients);
+                    begin(channel, clients, ByteBuffer.allocate(0));
                 } else {
                     gate.submit(channel, () -> beginAdmitted(channel, clients));
                 }
@@ -290,14 +311,14 @@ public final class PortServer implements AutoCloseable {
     /** Runs on the gate's thread. */
     private void beginAdmitted(SocketChannel channel, MemberClients clients) {
         try {
-            begin(channel, clients);
+            begin(channel, clients, ByteBuffer.allocate(0));
             selector.wakeup();
         } catch (IOException e) {
             log.debug("the ZooKeeper port could not close a connection", e);
         }
     }
 
-    private void begin(SocketChannel channel, MemberClients clients) throws IOException {
+    private void begin(SocketChannel channel, MemberClients clients, ByteBuffer first) throws IOException {
         try {
             channel.configureBlocking(false);
             channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
@@ -305,8 +326,11 @@ public final class PortServer implements AutoCloseable {
             ClientSocket socket =
                     new ClientSocket(ensemble, settings, resources, channel, key, tls == null ? null : tls.get());
             ClientConnection client = new ClientConnection(clients, socket, random);
-            key.attach(new Connected(clients, socket, client));
+            Connected connected = new Connected(clients, socket, client);
+            List<ByteBuffer> frames = socket.split(first);
+            key.attach(connected);
             ensemble.submit(() -> clients.add(client));
+            deliver(connected, frames);
             key.interestOps(SelectionKey.OP_READ);
         } catch (IOException | RuntimeException e) {
             channel.close();
@@ -319,16 +343,19 @@ public final class PortServer implements AutoCloseable {
 
     private void read(Connected connected) {
         try {
-            List<ByteBuffer> frames = connected.socket().read(bytes.clear());
-            if (!frames.isEmpty()) {
-                ensemble.submit(() -> connected.member().receive(connected.client(), frames));
-            }
+            deliver(connected, connected.socket().read(bytes.clear()));
         } catch (MalformedDataException e) {
             connected.socket().refuse(e);
             end(connected);
         } catch (IOException e) {
             log.debug("a ZooKeeper client has broken its connection", e);
             end(connected);
+        }
+    }
+
+    private void deliver(Connected connected, List<ByteBuffer> frames) {
+        if (!frames.isEmpty()) {
+            ensemble.submit(() -> connected.member().receive(connected.client(), frames));
         }
     }
 
@@ -394,7 +421,7 @@ public final class PortServer implements AutoCloseable {
             return;
         }
         join(thread);
-        ensemble.submit(() -> members.forEach(MemberClients::endAll));
+        ensemble.submit(() -> members.forEach(MemberClients::close));
     }
 
     private static void join(Thread other) {

@@ -76,6 +76,7 @@ public abstract class Invocation implements Runnable {
             paramLabel = "URI",
             defaultValue = "${env:QUORATE_CLI_URI}",
             description = "The backend, such as postgresql://app@host/shop or zookeeper://host1:2181,host2:2181/shop."
+                    + " member:FILE or member:DIRECTORY connects to a member that runs on this machine."
                     + " The default is the environment variable QUORATE_CLI_URI.")
     private @Nullable String uri;
 
@@ -182,10 +183,13 @@ public abstract class Invocation implements Runnable {
     public Quorate connect() throws InterruptedException {
         String backendUri = Uris.deferringSetup(uri());
         Credentials given = credentials.with(environment);
+        if (!opensByUri(backendUri, given)) {
+            Backend backend = backend(backendUri, given);
+            notices.setPlace(Place.nameOf(backend, Key.of(namespace)));
+            return builder().open(backend);
+        }
         try {
-            return given.isEmpty()
-                    ? opener.open(builder(), backendUri)
-                    : builder().open(backend(backendUri, given));
+            return opener.open(builder(), backendUri);
         } catch (QuorateException e) {
             try (Backend unreached = Backends.create(backendUri)) {
                 announce(Place.nameOf(unreached, Key.of(namespace)));
@@ -225,13 +229,19 @@ public abstract class Invocation implements Runnable {
 
     private Quorate openLazily(String backendUri) {
         Credentials given = credentials.with(environment);
-        Quorate quorate =
-                given.isEmpty() ? builder().openLazily(backendUri) : builder().openLazily(backend(backendUri, given));
+        Quorate quorate = opensByUri(backendUri, given)
+                ? builder().openLazily(backendUri)
+                : builder().openLazily(backend(backendUri, given));
         announce(quorate.admin().placeName());
         return quorate;
     }
 
-    /** Creates a backend with credentials. It is closed when the command ends. */
+    /** Returns whether the library may open a URI itself. It would start the member of a {@code member:} URI. */
+    public static boolean opensByUri(String backendUri, Credentials given) {
+        return given.isEmpty() && !Backends.startsMember(backendUri);
+    }
+
+    /** Creates a backend that does not {@linkplain #opensByUri open by its URI}. It is closed when the command ends. */
     public Backend backend(String backendUri, Credentials given) {
         return secured.create(backendUri, given);
     }
@@ -249,7 +259,6 @@ public abstract class Invocation implements Runnable {
             throw new IllegalArgumentException("name the backend with --uri or in QUORATE_CLI_URI,"
                     + " for example postgresql://app@localhost/shop or zookeeper://localhost:2181/shop");
         }
-        Uris.refuseMember(uri);
         return Uris.flushing(createsSchema ? uri : Uris.existing(uri));
     }
 

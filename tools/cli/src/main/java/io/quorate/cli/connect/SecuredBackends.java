@@ -10,7 +10,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Creates the backends that need credentials, and closes them when the command ends. */
+/**
+ * Creates the backends that need credentials or the secret of a running member, and closes them when the command ends.
+ */
 final class SecuredBackends implements AutoCloseable {
 
     private final List<Backend> backends = new ArrayList<>();
@@ -18,11 +20,19 @@ final class SecuredBackends implements AutoCloseable {
     private final Set<String> loginAdvice = new LinkedHashSet<>();
 
     /**
-     * Creates a backend without contacting it.
+     * Creates a backend. It contacts no server, but looks for the member of a {@code member:} URI.
      *
      * @throws IllegalArgumentException if the credentials are invalid, or the backend cannot use them
      */
     Backend create(String uri, Credentials credentials) {
+        if (Backends.startsMember(uri)) {
+            if (!credentials.isEmpty()) {
+                throw new IllegalArgumentException(nameOf(credentials) + " works only with zookeeper://;"
+                        + " a member: URI admits each user who can read the member's directory");
+            }
+            backends.add(RunningMember.at(uri));
+            return backends.get(backends.size() - 1);
+        }
         ZooKeeperOptions.Builder options = optionsOf(uri, credentials).toBuilder();
         options.authentication(credentials.readAuthentication());
         credentials.loginAdvice().ifPresent(loginAdvice::add);
@@ -52,9 +62,13 @@ final class SecuredBackends implements AutoCloseable {
                 return zooKeeper.config();
             }
         }
-        throw new IllegalArgumentException(credentials.nameOf(credentials.hasTls() ? "tls-*" : "digest*")
+        throw new IllegalArgumentException(nameOf(credentials)
                 + " works only with zookeeper://; for postgresql:// use PGPASSWORD, and the URI parameters"
                 + " passwordFile, sslmode, sslrootcert, sslcert and sslkey");
+    }
+
+    private static String nameOf(Credentials credentials) {
+        return credentials.nameOf(credentials.hasTls() ? "tls-*" : "digest*");
     }
 
     @Override

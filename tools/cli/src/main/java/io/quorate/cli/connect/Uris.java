@@ -1,14 +1,10 @@
 package io.quorate.cli.connect;
 
-import io.quorate.spi.Backends;
 import java.io.File;
 import java.net.URI;
 import java.nio.file.Path;
 
-/**
- * Adapts a URI to the command. Keeps a mistaken one from creating a schema, nodes or a directory, and from starting a
- * member.
- */
+/** Adapts a URI to the command. Keeps a mistaken one from creating a schema, nodes or a directory. */
 public final class Uris {
 
     private Uris() {}
@@ -30,25 +26,6 @@ public final class Uris {
             }
         }
         return uri.matches("(?i)postgres(ql)?:.*") ? withDefault(uri, "createSchema", false) : uri;
-    }
-
-    /** Refuses a URI that would start a member. The command would take the directory and the port of an instance. */
-    public static void refuseMember(String uri) {
-        if (Backends.startsMember(uri)) {
-            throw new IllegalArgumentException("a member: URI would start that member inside this command. Set"
-                    + " zookeeper.port in its file, and connect to the running member with zookeeper://localhost:PORT."
-                    + " The commands members, member and serve take the file with --config");
-        }
-    }
-
-    /** Refuses a target of a move that would start a member, and names the steps that lead there. */
-    public static void refuseMemberAsTarget(String uri) {
-        if (Backends.startsMember(uri)) {
-            throw new IllegalArgumentException("a member: URI would start that member inside this command. To move to"
-                    + " members, do not start the application on them yet. Run quorate serve --config FILE for each"
-                    + " member, and move to the zookeeper:// URI that one of them prints. Then stop those processes,"
-                    + " and start the application on their directories");
-        }
     }
 
     /** Returns whether an embedded ensemble has used the directory. */

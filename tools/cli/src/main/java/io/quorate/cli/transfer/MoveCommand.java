@@ -5,6 +5,7 @@ import io.quorate.backup.BackupOptions;
 import io.quorate.backup.Backups;
 import io.quorate.backup.RestoreResult;
 import io.quorate.cli.connect.Credentials;
+import io.quorate.cli.connect.Invocation;
 import io.quorate.cli.connect.Subcommand;
 import io.quorate.cli.connect.Uris;
 import io.quorate.cli.output.Dialog;
@@ -52,7 +53,6 @@ public final class MoveCommand extends Subcommand implements Callable<Integer> {
         if (to.isEmpty() && !cancel) {
             throw new IllegalArgumentException("name the new backend with --to, or give --cancel");
         }
-        Uris.refuseMemberAsTarget(to);
         Credentials given = credentials.with(parent.environment());
         try (Quorate quorate = cancel ? parent.openWithoutSetup() : parent.openLazily()) {
             return transfer.run(
@@ -63,7 +63,7 @@ public final class MoveCommand extends Subcommand implements Callable<Integer> {
     private void move(Backups backups, Credentials given) throws IOException, InterruptedException {
         BackupOptions options = target.addTo(transfer.options(dialog)).build();
         TransferDialog.checkSourceExists(parent, options);
-        RestoreResult result = given.isEmpty()
+        RestoreResult result = Invocation.opensByUri(to, given)
                 ? backups.move(Uris.flushing(to), options)
                 : backups.move(parent.backend(to, given), to.replaceFirst("\\?.*", ""), options);
         TargetOptions.print(result, dialog, parent.output());
@@ -77,7 +77,8 @@ public final class MoveCommand extends Subcommand implements Callable<Integer> {
             dialog.say("note: a target stays closed until you also give --to");
         } else {
             String uri = Uris.deferringSetup(Uris.existing(Uris.flushing(to)));
-            try (Backend backend = given.isEmpty() ? Backends.create(uri) : parent.backend(uri, given)) {
+            try (Backend backend =
+                    Invocation.opensByUri(uri, given) ? Backends.create(uri) : parent.backend(uri, given)) {
                 dialog.say("target: "
                         + Place.nameOf(
                                 backend, quorate.context().sessionOptions().namespace()));

@@ -1,0 +1,94 @@
+package io.quorate.embedded.internal.operator;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorate.Bytes;
+import io.quorate.embedded.internal.log.disk.Disk;
+import io.quorate.embedded.internal.log.disk.DiskFile;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.random.RandomGenerator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The file through which an operator finds a running member. It has the permissions of the member's data, and is valid
+ * for one run of the member. Its single line has a version, the port, both secrets in hexadecimal, and the cluster.
+ *
+ * @param secret proves to the member that a client has read the file
+ * @param proof proves to a client that the member answers, and not another process that has taken the port since
+ * @param cluster names the cluster and its members
+ */
+public record OperatorFile(int port, Bytes secret, Bytes proof, String cluster) {
+
+    public static final String NAME = "operator-port";
+
+    /** The length of both secrets, which is that of a password in ZooKeeper's protocol. */
+    static final int SECRET_BYTES = 16;
+
+    static final String LOOPBACK = "127.0.0.1";
+
+    private static final int MAX_BYTES = 1 << 16;
+
+    static OperatorFile create(int port, String cluster, RandomGenerator random) {
+        return new OperatorFile(port, newSecret(random), newSecret(random), cluster);
+    }
+
+    private static Bytes newSecret(RandomGenerator random) {
+        byte[] secret = new byte[SECRET_BYTES];
+        random.nextBytes(secret);
+        return Bytes.of(secret);
+    }
+
+    /**
+     * Reads the file in a member's directory.
+     *
+     * @throws IOException if it is missing, may not be read, or has another format
+     */
+    public static OperatorFile read(Path directory) throws IOException {
+        Path file = directory.resolve(NAME);
+        try (InputStream input = Files.newInputStream(file)) {
+            Matcher line = Pattern.compile("1 ([0-9]{1,5}) ([0-9a-f]{32}) ([0-9a-f]{32}) (.*)\n")
+                    .matcher(new String(input.readNBytes(MAX_BYTES), UTF_8));
+            if (!line.matches()) {
+                throw new IOException(file + " is damaged, or of a newer release; use the command of that release");
+            }
+            return new OperatorFile(
+                    Integer.parseInt(line.group(1)),
+                    Bytes.of(HexFormat.of().parseHex(line.group(2))),
+                    Bytes.of(HexFormat.of().parseHex(line.group(3))),
+                    line.group(4));
+        }
+    }
+
+    /** Replaces the file at once. It need not survive a crash, so this does not wait for the disk. */
+    void write(Disk disk) throws IOException {
+        String unfinished = NAME + ".tmp";
+        String line = String.join(
+                " ",
+                "1",
+                Integer.toString(port),
+                HexFormat.of().formatHex(secret.toByteArray()),
+                HexFormat.of().formatHex(proof.toByteArray()),
+                cluster);
+        disk.delete(unfinished);
+        try (DiskFile file = disk.create(unfinished)) {
+            file.write(UTF_8.encode(line + "\n"), 0);
+        }
+        disk.rename(unfinished, NAME);
+    }
+
+    public InetSocketAddress address() {
+        return new InetSocketAddress(LOOPBACK, port);
+    }
+
+    /** Omits the secrets. */
+    @Override
+    public String toString() {
+        return "OperatorFile[port=" + port + ", cluster=" + cluster + "]";
+    }
+}

@@ -1,0 +1,51 @@
+package io.quorate.embedded.internal.operator;
+
+import static io.quorate.embedded.internal.operator.OperatorFile.SECRET_BYTES;
+
+import io.quorate.Bytes;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.util.Optional;
+
+/**
+ * The first bytes of a connection to the operator's port. They have the layout of ZooKeeper's request for a session:
+ * the password is the secret, the protocol version is the kind, and the session id is the argument.
+ */
+record OperatorRequest(Kind kind, long argument) {
+
+    /** The ordinals are sent, so add new kinds at the end. */
+    enum Kind {
+        /** The connection continues with ZooKeeper's protocol. */
+        SESSION,
+        DESCRIBE,
+        LIST_SESSIONS,
+        END_SESSION
+    }
+
+    private static final int KIND_AT = 4;
+    private static final int ARGUMENT_AT = 20;
+    private static final int SECRET_AT = 32;
+
+    /** The length of a request. ZooKeeper's may have one more byte, which the gate leaves unread. */
+    static final int BYTES = SECRET_AT + SECRET_BYTES;
+
+    byte[] encode(Bytes secret) {
+        return ByteBuffer.allocate(BYTES)
+                .putInt(0, BYTES - Integer.BYTES)
+                .putInt(KIND_AT, kind.ordinal())
+                .putLong(ARGUMENT_AT, argument)
+                .putInt(SECRET_AT - Integer.BYTES, SECRET_BYTES)
+                .put(SECRET_AT, secret.toByteArray())
+                .array();
+    }
+
+    /** Returns empty unless the bytes have the secret and a known kind. Compares the secret in constant time. */
+    static Optional<OperatorRequest> decode(ByteBuffer bytes, Bytes secret) {
+        byte[] shown = new byte[SECRET_BYTES];
+        bytes.get(SECRET_AT, shown);
+        int kind = bytes.getInt(KIND_AT);
+        return MessageDigest.isEqual(secret.toByteArray(), shown) && kind >= 0 && kind < Kind.values().length
+                ? Optional.of(new OperatorRequest(Kind.values()[kind], bytes.getLong(ARGUMENT_AT)))
+                : Optional.empty();
+    }
+}
