@@ -21,6 +21,7 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -249,6 +250,8 @@ final class RunningMemberTest {
     void otherUserLearnsWhyItMayNot() throws Exception {
         assumeTrue(System.getProperty("os.name").equals("Linux") && "root".equals(System.getProperty("user.name")));
         start();
+        // The properties are readable, but their key file and the data are not.
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
 
         for (Path named : List.of(settings, data)) {
             // Without its capabilities, root reads the class path, but not the files of another user.

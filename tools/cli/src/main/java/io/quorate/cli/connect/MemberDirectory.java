@@ -2,6 +2,7 @@ package io.quorate.cli.connect;
 
 import static io.quorate.internal.Printable.printable;
 
+import com.google.common.base.Throwables;
 import io.quorate.BackendUnavailableException;
 import io.quorate.embedded.MemberOptions;
 import io.quorate.embedded.internal.operator.OperatorClient;
@@ -41,8 +42,10 @@ record MemberDirectory(Path path) {
             throw new IllegalArgumentException(
                     printable(given + " does not exist; name a member's properties or its directory"), e);
         } catch (IOException e) {
-            String reason = e instanceof AccessDeniedException ? mayNotRead(given) : e.getMessage();
-            throw new IllegalArgumentException(printable(reason + ". The URI may also name the member's directory"), e);
+            String reason = Throwables.getRootCause(e) instanceof AccessDeniedException denied
+                    ? mayNotRead(denied.getFile())
+                    : e.getMessage() + ". The URI may also name the member's directory";
+            throw new IllegalArgumentException(printable(reason), e);
         }
     }
 
@@ -63,7 +66,7 @@ record MemberDirectory(Path path) {
 
     BackendUnavailableException explain(IOException failure) {
         if (failure instanceof AccessDeniedException) {
-            return unavailable(mayNotRead(path.resolve(OperatorFile.NAME)), null);
+            return unavailable(mayNotRead(path.resolve(OperatorFile.NAME).toString()), null);
         } else if (failure instanceof NoSuchFileException && !Files.exists(path.resolve("ensemble"))) {
             return unavailable("no member has run on " + path + "; name the data directory of a running member", null);
         } else if (failure instanceof NoSuchFileException) {
@@ -80,7 +83,7 @@ record MemberDirectory(Path path) {
         return unavailable("the member of " + path + " does not answer: " + failure.getMessage(), failure);
     }
 
-    private static String mayNotRead(Path file) {
+    private static String mayNotRead(String file) {
         return "the user " + System.getProperty("user.name") + " may not read " + file
                 + "; run the command as the member's user";
     }
