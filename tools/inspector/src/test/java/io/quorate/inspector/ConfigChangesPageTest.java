@@ -249,6 +249,20 @@ final class ConfigChangesPageTest extends ConfigInBrowser {
     }
 
     @Test
+    void doneDoesNotFollowToTheNextConfiguration() throws Exception {
+        clients.get(3).configPublisher("stock").publish(ConfigUpdate.create().set("limit", "1"));
+        openKeys();
+        click("Edit");
+        type("Value of discount", "4");
+        checkAndPublish();
+
+        browser.findElement(By.cssSelector("[data-name=stock]")).click();
+
+        awaitText("aside h2", "stock");
+        assertThat(text()).doesNotContain("Done");
+    }
+
+    @Test
     void rollbackAsksAgainIfACanaryHasBegun() throws Exception {
         openKeys();
         publisher().publish(ConfigUpdate.create().set("discount", "4"));
