@@ -1,8 +1,8 @@
 package io.quorate.cli.connect;
 
 import static io.quorate.internal.Printable.printable;
+import static java.util.Objects.requireNonNullElse;
 
-import com.google.common.base.Throwables;
 import io.quorate.BackendUnavailableException;
 import io.quorate.embedded.MemberOptions;
 import io.quorate.embedded.internal.operator.OperatorClient;
@@ -42,7 +42,7 @@ record MemberDirectory(Path path) {
             throw new IllegalArgumentException(
                     printable(given + " does not exist; name a member's properties or its directory"), e);
         } catch (IOException e) {
-            String reason = Throwables.getRootCause(e) instanceof AccessDeniedException denied
+            String reason = requireNonNullElse(e.getCause(), e) instanceof AccessDeniedException denied
                     ? mayNotRead(denied.getFile())
                     : e.getMessage() + ". The URI may also name the member's directory";
             throw new IllegalArgumentException(printable(reason), e);
