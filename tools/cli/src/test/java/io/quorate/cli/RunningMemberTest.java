@@ -195,6 +195,19 @@ final class RunningMemberTest {
     }
 
     @Test
+    void copyOfTheDirectoryDoesNotLeadToTheOriginal() throws Exception {
+        start();
+        Path copy = Files.createDirectory(directory.resolve("copy"));
+        for (String name : List.of("ensemble", "operator-port")) {
+            Files.copy(data.resolve(name), copy.resolve(name));
+        }
+
+        assertThat(run(ExitStatus.FAILED, "--uri", "member:" + copy, "config", "publish", "limits", "a=1"))
+                .contains("no member runs on " + copy, "copied");
+        run(0, "--uri", "member:" + copy.resolve("../data"), "config", "publish", "limits", "a=1");
+    }
+
+    @Test
     void settingTurnsTheAccessOff() throws Exception {
         add("operator.access=false");
         start();

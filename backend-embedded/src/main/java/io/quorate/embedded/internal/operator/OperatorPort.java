@@ -19,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -74,16 +75,22 @@ public final class OperatorPort implements AutoCloseable {
      * Begins to listen, and writes the {@link OperatorFile}.
      *
      * @param disk the member's directory, which the caller has locked
+     * @param directory the path of that directory
      * @param clients returns a new client of the member, for one command
      * @param random draws the secrets
      */
     public static OperatorPort open(
-            Disk disk, String cluster, ServedEnsemble member, Supplier<Backend> clients, RandomGenerator random)
+            Disk disk,
+            Path directory,
+            String cluster,
+            ServedEnsemble member,
+            Supplier<Backend> clients,
+            RandomGenerator random)
             throws IOException {
         ServerSocketChannel listener = ServerSocketChannel.open(StandardProtocolFamily.INET);
         try {
             listener.bind(new InetSocketAddress(OperatorFile.LOOPBACK, 0), BACKLOG);
-            OperatorFile file = OperatorFile.create(listener.socket().getLocalPort(), cluster, random);
+            OperatorFile file = OperatorFile.create(listener.socket().getLocalPort(), directory, cluster, random);
             file.write(disk);
             OperatorPort port = new OperatorPort(disk, file, listener, member, clients, random);
             port.gate.start();

@@ -74,6 +74,11 @@ record MemberDirectory(Path path) {
                     "the member of " + path + " is not running; start it, or use another member's machine."
                             + " If it does run, it has operator.access=false, or its release lacks that port",
                     null);
+        } else if (failure instanceof OperatorFile.CopiedException) {
+            return unavailable(
+                    "no member runs on " + path + ", which seems to be copied or restored;"
+                            + " name the data directory of a running member",
+                    null);
         } else if (failure instanceof ConnectException) {
             return unavailable(
                     "the member of " + path + " is not running on this machine; start it, or use another member's"
