@@ -207,6 +207,19 @@ final class RunningMemberTest {
         run(0, "--uri", "member:" + copy.resolve("../data"), "config", "publish", "limits", "a=1");
     }
 
+    /** The Helm chart sets such a variable in each member's pod. */
+    @Test
+    void credentialsInTheEnvironmentAreIgnoredButOptionsAreRefused() throws Exception {
+        start();
+        Map<String, String> environment = Map.of("QUORATE_CLI_TLS_DIR", "/tls", "QUORATE_CLI_DIGEST", "ana:secret");
+
+        Commands.Result result =
+                Commands.runWith(environment, Quorate.Builder::open, words("config publish limits a=1"));
+
+        assertThat(result.status()).as("%s", result).isZero();
+        assertThat(run(ExitStatus.FAILED, words("who --tls-dir DIR"))).contains("works only with zookeeper://");
+    }
+
     @Test
     void settingTurnsTheAccessOff() throws Exception {
         add("operator.access=false");

@@ -123,11 +123,13 @@ public final class Credentials {
     private final Optional<Path> key;
     private final Optional<Path> authorities;
     private final Optional<Path> digestFile;
+    private final boolean hasOption;
     private boolean hasTrailingSpace;
 
     private Credentials(String prefix, Map<String, String> environment, Paths given) {
         this.prefix = prefix;
         this.environment = environment;
+        this.hasOption = !given.equals(new Paths(null, null, null, null, null));
         this.certificate = tlsFile(given.certificate(), given.directory(), "tls-cert", "tls.crt");
         this.key = tlsFile(given.key(), given.directory(), "tls-key", "tls.key");
         this.authorities = tlsFile(given.authorities(), given.directory(), "tls-ca", "ca.crt");
@@ -157,6 +159,11 @@ public final class Credentials {
 
     public boolean isEmpty() {
         return !hasTls() && digestFile.isEmpty() && value("digest").isEmpty();
+    }
+
+    /** Returns whether the command line has any of these options, whatever the environment contains. */
+    boolean hasOption() {
+        return hasOption;
     }
 
     boolean hasTls() {

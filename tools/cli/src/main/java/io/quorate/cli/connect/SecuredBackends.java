@@ -26,7 +26,8 @@ final class SecuredBackends implements AutoCloseable {
      */
     Backend create(String uri, Credentials credentials) {
         if (Backends.startsMember(uri)) {
-            if (!credentials.isEmpty()) {
+            // Variables are meant for another URI. For example, the Helm chart sets them in each member's pod.
+            if (credentials.hasOption()) {
                 throw new IllegalArgumentException(nameOf(credentials) + " works only with zookeeper://;"
                         + " a member: URI admits each user who can read the member's directory");
             }
