@@ -3,7 +3,8 @@
  * options, or also that option with -DRIVAL_SKIPS, or losslessFailover with -DRIVAL_IS_LOSSLESS. The server crashes and
  * loses the end of its log. With -DFAILOVER a standby that lags takes over instead. With -DSPLIT a synchronous standby
  * is promoted while the former primary keeps running, and each call can reach either server. With -DEVICTS an operator
- * can remove a ticket at any time, without a flush.
+ * can remove a ticket at any time, without a flush. With -DRELEASES a client with the default options may confirm its
+ * release without a flush, and with -DNO_OPTION both clients have the default options.
  *
  * Properties
  *   isExclusive: while GrantedTicket.isHeld() is true, no other client has been granted the lock since this one was.
@@ -12,6 +13,10 @@
  *     -DONLY_LEASES skips the check, so that a search continues until it finds two holders.
  *   isOrdered: a holder commits no fenced transaction after the next one was granted the lock. It is checked together
  *     with isFenced.
+ *   isFinal: once its release is confirmed, a client with the default options passes no fence or guard after the next
+ *     one was granted the lock, even if its ticket has come back. -DFAILOVER does not promise this.
+ *   isRemembered: a ticket whose release is confirmed exists only while its client remembers to repeat the release.
+ *   isFree: with -DNO_OPTION, a crash causes no pause and ends no session.
  *
  * Bounds
  *   Each of the two clients has one session and one ticket. There are CRASHES crashes or promotions, and only the first
@@ -28,6 +33,7 @@
  *     in advance the moment after which nothing reaches the disk or the synchronous standby, and no flush returns.
  *   - A reply arrives at once. A delay would only shorten the lease, and outdated calls cover what it could hide.
  *   - A flushed reply follows its renewal at once. lease-postgres-failover.pml has the steps in between.
+ *   - A release may always skip its flush. The schema allows that in fewer cases.
  *   - Each step is one transaction, so the marker and the head change together.
  *
  * Left out
@@ -51,8 +57,10 @@
 #define timeoutOf(c) (c == 0 -> TIMEOUT : RIVAL_TIMEOUT)
 #define LONGEST max(TIMEOUT, RIVAL_TIMEOUT)
 
-#ifdef RIVAL_SKIPS
+#if defined(RIVAL_SKIPS)
 #define hasOption(c) true
+#elif defined(NO_OPTION)
+#define hasOption(c) false
 #else
 #define hasOption(c) (c == 0)
 #endif
@@ -85,13 +93,18 @@ byte crashes, highestLostStamp;
 typedef Client {
     mtype state = unopened;
     bool isEvicted;
+#ifdef RELEASES
+    bool wasGranted, hasSentRelease, isConfirmed;
+    bool remembers;  /* UnflushedReleases */
+#endif
     byte stamp;      /* SessionConnection.stamp */
     byte provenTicks /* the time until ExchangeSession.provenUntilNanos */
 };
 Client client[2];
 
 byte lastGranted = NOBODY;
-bool isExclusive = true, isFenced = true, isOrdered = true, neverReached = true;
+bool isExclusive = true, isFenced = true, isOrdered = true, isFinal = true, isRemembered = true, isFree = true;
+bool neverReached = true;
 
 /* GrantedTicket.isProven */
 #define isHeld(c) (client[c].state == granted && client[c].provenTicks > 0)
@@ -241,6 +254,12 @@ inline receive(db) {
 #define passesHead(db) isChecked(db)
 #endif
 
+#ifdef NO_CHECK_OF_RELEASE
+#define hasRelease(db) (me.remembers || db.place[_pid] == 0)
+#else
+#define hasRelease(db) (db.place[_pid] == 0)
+#endif
+
 /* The steps of a session that need no flush, so that a former primary performs them too. */
 inline serve(db) {
     if
@@ -248,10 +267,33 @@ inline serve(db) {
         hasStamp(db, _pid) && me.stamp >= db.epochStamp && passesHead(db) && !isQuarantined(db) ->
         if
         :: me.state == waiting && db.place[_pid] == 0 -> db.place[_pid] = db.place[other(_pid)] + 1
-        :: me.state == released -> removeTicket(db, _pid)
+        :: me.state == released ->
+#ifdef RELEASES
+            me.hasSentRelease = true;
+#ifndef NO_FLUSH_AFTER_REPETITION
+            if :: me.remembers -> noteRemoval(db, _pid) :: else fi;
+#endif
+#endif
+            removeTicket(db, _pid)
         :: else
         fi;
         stampSession(db, _pid) }
+#ifdef RELEASES
+    :: d_step { /* quorate.exchange_writes and quorate.release_reply, in one transaction without a flush */
+        (me.state == released && !hasOption(_pid) && !me.hasSentRelease
+            && hasStamp(db, _pid) && me.stamp >= db.epochStamp && passesHead(db) && !isQuarantined(db)) ->
+#ifndef NO_FLUSH_AFTER_RELEASE
+        noteRemoval(db, _pid);
+#endif
+        removeTicket(db, _pid);
+        stampSession(db, _pid);
+#ifdef NO_OLD_STAMP_FOR_RELEASE
+        me.stamp = db.rowStamp[_pid];
+#endif
+        me.hasSentRelease = true;
+        me.isConfirmed = true;
+        me.remembers = true }
+#endif
     :: d_step { exists(db, _pid) -> checkHead(db, _pid); renew(db, _pid) } /* quorate.renew, perhaps outdated */
     :: d_step { /* quorate.exchange_reads without a flush, and ExchangeSession.onReply */
         (isActive(_pid) && passesHead(db) && knowsStamp(db, _pid)
@@ -316,7 +358,20 @@ active [2] proctype Session() {
             me.state = released
         :: else -> me.provenTicks = timeoutOf(_pid); receive(primary)
         fi }
-    :: d_step { isActive(_pid) -> me.state = released; me.provenTicks = 0 } /* GrantedTicket.release */
+#ifdef RELEASES
+    :: d_step { /* A flushed reply. The server postpones the exchange unless it has the release. */
+        me.state == released && !hasOption(_pid) && canFlush && knowsStamp(primary, _pid) && hasRelease(primary) ->
+        me.hasSentRelease = true;
+        me.isConfirmed = true;
+        me.remembers = false }
+#endif
+    :: d_step { /* GrantedTicket.release */
+        isActive(_pid) ->
+#ifdef RELEASES
+        me.wasGranted = (me.state == granted);
+#endif
+        me.state = released;
+        me.provenTicks = 0 }
     od
 }
 
@@ -381,6 +436,10 @@ active proctype Environment() {
 #define canCommit(c) (client[c].state == granted && canFlush && passesGuards(c))
 #define holdsAlone(c) (!isHeld(c) || lastGranted == c || client[c].isEvicted)
 
+#define isBack(c) (client[c].isConfirmed && primary.place[c] > 0)
+#define staysOut(c) (!(isBack(c) && client[c].wasGranted && canFlush) || lastGranted == c)
+#define keepsSession(c) (!exists(primary, c) || knowsStamp(primary, c))
+
 active proctype Property() {
     do
     :: d_step {
@@ -392,12 +451,24 @@ active proctype Property() {
         isOrdered = (!canCommit(0) || lastGranted == 0) && (!canCommit(1) || lastGranted == 1);
         assert(isOrdered);
 #endif
+#if defined(RELEASES) && !defined(FAILOVER)
+        isFinal = staysOut(0) && staysOut(1);
+        assert(isFinal);
+        isRemembered = (!isBack(0) || client[0].remembers) && (!isBack(1) || client[1].remembers);
+        assert(isRemembered);
+#endif
+#if defined(NO_OPTION) && !defined(FAILOVER) && !defined(SPLIT)
+        isFree = !isQuarantined(primary) && keepsSession(0) && keepsSession(1);
+        assert(isFree);
+#endif
 #if defined(REACH_SURVIVING_LEASE)
         neverReached = !(isHeld(0) && isQuarantined(primary) && primary.untilPauseEnds == 0);
 #elif defined(REACH_SUCCESSOR)
         neverReached = !(crashes == CRASHES && isHeld(1) && client[0].state == granted && primary.epochStamp > 0);
 #elif defined(REACH_EVICTED_HOLDER)
         neverReached = !(crashes == CRASHES && client[1].isEvicted && isHeld(1) && isHeld(0));
+#elif defined(REACH_RETURNED_TICKET)
+        neverReached = !(isBack(0) && primary.place[1] == 2);
 #elif defined(REACH_GRANT_BY_FORMER)
         neverReached = !(isHeld(0) && former.place[0] == 1 && primary.place[0] == 0 && isQuarantined(primary));
 #endif
