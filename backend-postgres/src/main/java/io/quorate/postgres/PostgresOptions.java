@@ -146,9 +146,9 @@ public final class PostgresOptions {
         }
 
         /**
-         * Sets whether taking and releasing a lock waits until the server has flushed its log. The default is true. Set
-         * it to false if a flush is slow, as with a network disk or a synchronous standby, and your locks are short and
-         * frequent. The option also covers permits and leaderships. All other writes are flushed either way.
+         * Sets whether taking a lock waits until the server has flushed its log. The default is true. Set it to false
+         * if a flush is slow, as with a network disk or a synchronous standby, and your locks are short and frequent.
+         * The option also covers permits and leaderships. All other writes are flushed either way.
          *
          * <p>False has a price. <b>A crash of the server pauses the writes of all clients for a session timeout, and a
          * busy instance loses its session</b>, with all its locks and leaderships. The pause lets the locks expire that

@@ -146,8 +146,9 @@ record ReplyRow(
     }
 
     private static List<Exchange.Result> results(byte[] all, Exchange exchange) {
-        // After an exchange without writes, the row has the results of an earlier one.
-        return exchange.writes().isEmpty()
+        // After an exchange without writes, the row has the results of an earlier one. After a repetition of releases,
+        // it may have those of a later one, which may be none.
+        return exchange.writes().isEmpty() || all.length == 0
                 ? List.of()
                 : Stream.of(new String(all, UTF_8).split(";", -1))
                         .map(ReplyRow::result)
@@ -155,7 +156,8 @@ record ReplyRow(
     }
 
     /**
-     * Reads {@code applied REVISION}, {@code enqueued REVISION NAMES...}, {@code refused REASON INDEX} or {@code full}.
+     * Reads {@code applied REVISION}, {@code enqueued REVISION NAMES...}, {@code occupied NAMES...}, {@code refused
+     * REASON INDEX} or {@code full}.
      */
     private static Exchange.Result result(String text) {
         List<String> words = List.of(text.split(" ", -1));
@@ -165,6 +167,9 @@ record ReplyRow(
                 new Exchange.Result.Enqueued(
                         Long.parseLong(words.get(1)),
                         words.stream().skip(2).map(ReplyRow::tickets).toList());
+            case "occupied" ->
+                new Exchange.Result.Occupied(
+                        words.stream().skip(1).map(ReplyRow::tickets).toList());
             case "refused" ->
                 new Exchange.Result.Refused(
                         CommitFailedException.Reason.valueOf(words.get(1)), Integer.parseInt(words.get(2)));

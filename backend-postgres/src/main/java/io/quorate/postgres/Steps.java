@@ -24,12 +24,14 @@ import org.jspecify.annotations.Nullable;
  *   guard, delete        key             expected revision
  *   create, create owned key      value
  *   update               key      value  expected revision
- * enqueue, full          label    value  how many queues follow
+ * enqueue, try, full     label    value  how many queues follow
  *   queue                key             1 to list the tickets ahead
  * dequeue                ticket
  * read, read keys        key             depth
  * read names             key             depth; stops at a limit
  * limit                                  how many bytes of entries the reply may have
+ * after                                  the exchange that the server must have applied
+ * release                                asks for a reply without a flush
  * </pre>
  */
 final class Steps {
@@ -57,6 +59,22 @@ final class Steps {
         hasChanges = !steps.isEmpty();
         exchange.reads().forEach(read -> add(actionOf(read), read.range()));
         steps.add(new Step("limit", "", null, replyBytes));
+    }
+
+    /** Lets the server postpone the exchange unless it has applied an earlier one. 0 stands for none. */
+    Steps after(long number) {
+        if (number != 0) {
+            steps.add(new Step("after", "", null, number));
+        }
+        return this;
+    }
+
+    /** Lets the server reply without a flush, to an exchange that {@linkplain UnflushedReleases#isRelease may}. */
+    Steps skippingFlush(boolean skips) {
+        if (skips) {
+            steps.add(new Step("release", "", null, 0));
+        }
+        return this;
     }
 
     private static String actionOf(Exchange.Read read) {
@@ -94,15 +112,21 @@ final class Steps {
             commit.guards().forEach(guard -> add("guard", guard.key(), null, expectedRevision(guard)));
             commit.ops().forEach(this::add);
         } else if (write instanceof Exchange.Write.Enqueue enqueue) {
-            steps.add(new Step(
-                    isDiskFull ? "full" : "enqueue",
-                    enqueue.label(),
-                    enqueue.value(),
-                    enqueue.queues().size()));
-            enqueue.queues().forEach(queue -> add("queue", queue, null, enqueue.listsAhead() ? 1 : 0));
+            add("enqueue", enqueue);
+        } else if (write instanceof Exchange.Write.EnqueueIfEmpty attempt) {
+            add("try", attempt.enqueue());
         } else {
             add("dequeue", ((Exchange.Write.Dequeue) write).ticket(), null, 0);
         }
+    }
+
+    private void add(String action, Exchange.Write.Enqueue enqueue) {
+        steps.add(new Step(
+                isDiskFull ? "full" : action,
+                enqueue.label(),
+                enqueue.value(),
+                enqueue.queues().size()));
+        enqueue.queues().forEach(queue -> add("queue", queue, null, enqueue.listsAhead() ? 1 : 0));
     }
 
     private void add(Op op) {

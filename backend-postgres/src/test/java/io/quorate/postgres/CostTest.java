@@ -35,13 +35,13 @@ final class CostTest extends ServerTest {
     private record Cost(int roundTrips, long rows) {}
 
     @Test
-    void cycleTakesFourTransactionIds() {
+    void cycleTakesThreeTransactionIds() {
         cycles(1);
         long before = number("pg_current_xact_id()");
 
         cycles(CYCLES);
 
-        assertThat((number("pg_current_xact_id()") - before) / CYCLES).isEqualTo(4);
+        assertThat((number("pg_current_xact_id()") - before) / CYCLES).isEqualTo(3);
     }
 
     /** A handover enqueues, watches the ticket ahead, fetches the news of its removal, and dequeues. */

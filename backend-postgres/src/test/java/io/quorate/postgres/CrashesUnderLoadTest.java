@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
 import io.quorate.lease.Lease;
+import io.quorate.lease.LockLease;
 import io.quorate.postgres.CrashWorkload.Recipe;
 import io.quorate.spi.testing.TcpProxy;
 import io.quorate.support.Full;
@@ -83,6 +84,47 @@ final class CrashesUnderLoadTest extends ServerTest {
 
         System.out.println(kills + " kills: " + counts + "; successes: " + new TreeMap<>(workload.successes()));
         assertThat(counts).as("the kinds of kills").containsKey("lost tickets");
+    }
+
+    /** Most kills follow a release at once, while the log writer is stopped. */
+    @Test
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
+    void crashCostsDefaultClientsNothing() throws Exception {
+        PgBouncer pooler = own(new PgBouncer(server));
+        CrashWorkload workload = new CrashWorkload(server.dataSource(), (client, recipe, lease, work) -> work.run());
+        List<Lease> kept = new ArrayList<>();
+        for (int port : List.of(server.port(), pooler.port(), server.port())) {
+            PGSimpleDataSource source = PostgresServer.dataSource(port, PostgresServer.DATABASE, PostgresServer.USER);
+            source.setPrepareThreshold(0);
+            Quorate client = client("client-" + kept.size(), backend(source), Duration.ofSeconds(15));
+            workload.add("client-" + kept.size(), client, source);
+            kept.add(client.lock("kept-" + kept.size()).acquire());
+        }
+        own(workload);
+        TcpProxy proxy = own(new TcpProxy(pooler.port()));
+        Quorate releasing = client("releasing", backend(through(proxy)), Duration.ofSeconds(15));
+        kept.add(releasing.lock("kept").acquire());
+        int kills = Integer.getInteger("kills", 200);
+
+        for (int kill = 1; kill <= kills; kill++) {
+            try (LogWriter writer = server.logWriter()) {
+                writer.suspend();
+                LockLease released = releasing.lock("released").acquire(LIMIT);
+                released.close();
+                writer.kill();
+                silence(proxy);
+                writer.awaitRecovery();
+                count(hasTicket(released) ? "lost releases" : "kept releases");
+                proxy.refuse(false);
+            }
+            assertThat(releasing.lock("released").view().holders()).isEmpty();
+            awaitProgress(workload, kill);
+            eventually(() -> kept.stream().allMatch(Lease::isHeld));
+        }
+
+        System.out.println(kills + " kills: " + counts + "; successes: " + new TreeMap<>(workload.successes()));
+        assertThat(server.query("select max(epoch) from quorate.head")).isEqualTo("0");
+        assertThat(counts).as("the kinds of kills").containsKey("lost releases");
     }
 
     private CrashWorkload start() throws Exception {

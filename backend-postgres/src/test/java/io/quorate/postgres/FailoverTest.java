@@ -131,11 +131,34 @@ final class FailoverTest extends ServerTest {
         standby.catchUpWith(server);
         standby.stopReplicating();
         await(released.closeAsync());
+        // After this flush, the client no longer remembers the release.
+        client.commit(creating("value"));
 
         failOverTo(standby);
 
         eventually(() -> before.state() == SessionState.EXPIRED);
         assertThat(client.lock("a").acquire(LIMIT).token()).isGreaterThan(released.token());
+    }
+
+    @Test
+    @Full
+    void sessionRepeatsAnUnflushedReleaseOnTheNewPrimary() throws Exception {
+        PostgresServer standby = own(server.startStandby());
+        PostgresOptions lossless =
+                PostgresOptions.builder().losslessFailover(true).build();
+        Quorate client = client("a", PostgresBackend.create(through(address), lossless), Duration.ofMinutes(1));
+        LockLease released = client.lock("a").acquire();
+        Session before = await(client.context().session());
+        // The next renewal, whose stamp the standby would lack, is then ten seconds away.
+        awaitRenewals(before, 1);
+        standby.catchUpWith(server);
+        standby.stopReplicating();
+        released.close();
+
+        failOverTo(standby);
+
+        assertThat(client.lock("a").acquire(LIMIT).token()).isGreaterThan(released.token());
+        assertThat(before.state()).isEqualTo(SessionState.CONNECTED);
     }
 
     @Test

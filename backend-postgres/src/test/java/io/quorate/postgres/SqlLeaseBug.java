@@ -228,7 +228,29 @@ enum SqlLeaseBug {
             UnflushedSqlTest.class,
             "removalsAreRecordedOnlyOnceASessionSkipsFlushes",
             "set removal_revision = 0 where removal_revision is null",
-            "set removal_revision = null");
+            "set removal_revision = null"),
+    RELEASE_IS_NO_REMOVAL(
+            ReleaseSqlTest.class,
+            "releaseCountsAsARemoval",
+            "note_removal(v_revision); end if; return v_reply",
+            "note_removal(0); end if; return v_reply"),
+    RELEASE_GIVES_A_NEW_STAMP(
+            ReleaseSqlTest.class,
+            "releaseShowsNothingNew",
+            "concat(p_stamp, ' t')",
+            "concat(quorate.stamp(head), ' t')"),
+    RELEASE_GRANTS_A_WAITER_OF_ITS_SESSION(
+            ReleaseSqlTest.class, "releaseFlushesForAWaiterOfItsOwnSession", "other.owner = p_session", "false"),
+    WRITE_PASSES_A_LOST_RELEASE(
+            ReleaseSqlTest.class,
+            "lostReleasePostponesWrites",
+            "and own.number >= quorate.last_release(p_actions, p_numbers)",
+            ""),
+    READ_PASSES_A_LOST_RELEASE(
+            ReleaseSqlTest.class,
+            "lostReleasePostponesReads",
+            "then quorate.last_release(p_actions, p_numbers) else",
+            "then 0 else");
 
     final Class<? extends SqlTest> test;
     final String method;

@@ -90,6 +90,10 @@ final class BackendCircuit {
 
     // ---------------------------------------------------------------- operations
 
+    boolean admitsCalls() {
+        return circuit.state() == State.CLOSED;
+    }
+
     /** Begins an operation and counts its end. Returns null, and begins nothing, if the circuit is not closed. */
     <T> @Nullable CompletableFuture<T> tryStart(Supplier<CompletableFuture<T>> operation) {
         if (circuit.state() != State.CLOSED && ticker.nanos() - dueNanos >= 0) {

@@ -5,6 +5,7 @@ import io.quorate.Commit;
 import io.quorate.CommitResult;
 import io.quorate.Entry;
 import io.quorate.Key;
+import io.quorate.spi.EnqueueAttempt;
 import io.quorate.spi.ForwardingSession;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
@@ -14,6 +15,7 @@ import io.quorate.spi.Ticket;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -63,17 +65,17 @@ final class GuardedSession extends ForwardingSession {
             List<Key> keys, String label, @Nullable Bytes value, boolean listsAhead) {
         return guarded(() -> {
             CompletableFuture<List<Ticket>> tickets = session.enqueueAll(keys, label, value, listsAhead);
-            follow(keys, tickets);
+            follow(keys, tickets, all -> all);
             return tickets;
         });
     }
 
     /** Notes the queues before the answer arrives, because the caller may read them as soon as it has the ticket. */
-    private void follow(List<Key> keys, CompletableFuture<List<Ticket>> answer) {
+    private <T> void follow(List<Key> keys, CompletableFuture<T> answer, Function<T, List<Ticket>> ticketsOf) {
         keys.forEach(queue -> queues.add(queue, answer));
-        answer.whenComplete((tickets, failure) -> {
-            if (tickets != null) {
-                tickets.forEach(ticket -> queues.add(ticket.queue(), ticket.key()));
+        answer.whenComplete((result, failure) -> {
+            if (result != null) {
+                ticketsOf.apply(result).forEach(ticket -> queues.add(ticket.queue(), ticket.key()));
             }
             keys.forEach(queue -> queues.remove(queue, answer));
         });
@@ -95,6 +97,21 @@ final class GuardedSession extends ForwardingSession {
     private <T> CompletableFuture<T> passed(Supplier<CompletableFuture<T>> operation) {
         CompletableFuture<T> result = circuit.tryStart(operation);
         return result == null ? operation.get() : result;
+    }
+
+    /** An open circuit would refuse that operation, but may exempt the listing that replaces it. */
+    @Override
+    public boolean canEnqueueIfEmpty() {
+        return circuit.admitsCalls() && session.canEnqueueIfEmpty();
+    }
+
+    @Override
+    public CompletableFuture<EnqueueAttempt> enqueueIfEmpty(List<Key> keys, String label, @Nullable Bytes value) {
+        return guarded(() -> {
+            CompletableFuture<EnqueueAttempt> attempt = session.enqueueIfEmpty(keys, label, value);
+            follow(keys, attempt, EnqueueAttempt::tickets);
+            return attempt;
+        });
     }
 
     /** Removes a ticket. Even if that fails, the caller no longer waits, so the ticket stops exempting reads. */

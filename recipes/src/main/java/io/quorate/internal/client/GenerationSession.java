@@ -14,6 +14,7 @@ import io.quorate.SessionExpiredException;
 import io.quorate.Subscription;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.GenerationWatch;
+import io.quorate.spi.EnqueueAttempt;
 import io.quorate.spi.ForwardingSession;
 import io.quorate.spi.Generation;
 import io.quorate.spi.Listing;
@@ -140,6 +141,20 @@ final class GenerationSession extends ForwardingSession {
                 tickets -> Revisions.toClient(generation, tickets),
                 mark::create,
                 tickets -> tickets.forEach(session::dequeue));
+    }
+
+    @Override
+    public boolean canEnqueueIfEmpty() {
+        return session.canEnqueueIfEmpty();
+    }
+
+    @Override
+    public CompletableFuture<EnqueueAttempt> enqueueIfEmpty(List<Key> queues, String label, @Nullable Bytes value) {
+        return relay(
+                session.enqueueIfEmpty(queues, label, value),
+                attempt -> new EnqueueAttempt(Revisions.toClient(generation, attempt.tickets()), attempt.occupants()),
+                mark::create,
+                attempt -> attempt.tickets().forEach(session::dequeue));
     }
 
     @Override

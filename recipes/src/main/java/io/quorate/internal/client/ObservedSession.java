@@ -6,6 +6,7 @@ import io.quorate.CommitResult;
 import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.QuorateException;
+import io.quorate.spi.EnqueueAttempt;
 import io.quorate.spi.ForwardingSession;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
@@ -70,6 +71,16 @@ final class ObservedSession extends ForwardingSession {
     public CompletableFuture<List<Ticket>> enqueueAll(
             List<Key> queues, String label, @Nullable Bytes value, boolean listsAhead) {
         return observed(Operation.ENQUEUE, begun(), session.enqueueAll(queues, label, value, listsAhead));
+    }
+
+    @Override
+    public boolean canEnqueueIfEmpty() {
+        return session.canEnqueueIfEmpty();
+    }
+
+    @Override
+    public CompletableFuture<EnqueueAttempt> enqueueIfEmpty(List<Key> queues, String label, @Nullable Bytes value) {
+        return observed(Operation.ENQUEUE, begun(), session.enqueueIfEmpty(queues, label, value));
     }
 
     @Override

@@ -127,6 +127,8 @@ final class Backlog {
     private static long valueBytes(Exchange.Write write) {
         if (write instanceof Exchange.Write.Enqueue enqueue) {
             return size(enqueue.value());
+        } else if (write instanceof Exchange.Write.EnqueueIfEmpty attempt) {
+            return valueBytes(attempt.enqueue());
         }
         long bytes = 0;
         if (write instanceof Exchange.Write.Apply apply) {

@@ -89,6 +89,12 @@ public record Exchange(
             }
         }
 
+        /**
+         * Enqueues only if none of the queues has a ticket, and has the result {@link Result.Occupied} otherwise. A
+         * store receives it only if it {@linkplain StoreConnection#canEnqueueIfEmpty asks for it}.
+         */
+        record EnqueueIfEmpty(Enqueue enqueue) implements Write {}
+
         /** Removes a ticket if it exists. The result is always {@link Result.Applied}. */
         record Dequeue(Key ticket) implements Write {
             @Override
@@ -110,6 +116,18 @@ public record Exchange(
          * @param queues for each queue, the tickets ahead if the write asked for them, and then the new ticket
          */
         record Enqueued(long revision, List<List<TicketName>> queues) implements Result {
+            @Override
+            public String toString() {
+                return Printable.describe(this);
+            }
+        }
+
+        /**
+         * Nothing happened, because a queue has a ticket.
+         *
+         * @param queues for each queue, its tickets in their order
+         */
+        record Occupied(List<List<TicketName>> queues) implements Result {
             @Override
             public String toString() {
                 return Printable.describe(this);
@@ -166,7 +184,8 @@ public record Exchange(
      * @param postponed whether the store has only renewed the session. The same exchange then arrives again
      * @param renews whether the renewal is durable, and so extends the session's leases. It may be false only if the
      *     exchange has no maintenance, and concerns nothing but tickets. A store that loses what such a reply has shown
-     *     must end the session, and apply no write until its timeout has passed
+     *     must end the session, and apply no write until its timeout has passed. If the reply has only confirmed
+     *     releases, it is enough that the connection repeats them before the next exchange
      */
     public record Reply(
             long revision,

@@ -7,12 +7,15 @@ import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.Op;
 import io.quorate.SessionId;
+import io.quorate.spi.EnqueueAttempt;
 import io.quorate.spi.Listing;
 import io.quorate.spi.QueueEntry;
 import io.quorate.spi.Ticket;
+import io.quorate.spi.TicketName;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * Turns the parts of a store's {@link Exchange.Reply} into the results or exceptions of an {@link ExchangeSession}'s
@@ -66,13 +69,28 @@ final class Replies {
         List<Ticket> tickets = new ArrayList<>();
         for (int i = 0; i < queues.size(); i++) {
             Key queue = queues.get(i);
-            List<QueueEntry> line = enqueued.queues().get(i).stream()
-                    .map(name -> new QueueEntry(queue.child(name.toString()), name))
-                    .toList();
+            List<QueueEntry> line = entriesOf(queue, enqueued.queues().get(i));
             int last = line.size() - 1;
             tickets.add(new Ticket(queue, line.get(last), enqueued.revision(), owner, line.subList(0, last)));
         }
         return List.copyOf(tickets);
+    }
+
+    static EnqueueAttempt ofAttempt(List<Key> queues, SessionId owner, Exchange.Result result) {
+        return result instanceof Exchange.Result.Occupied occupied
+                ? new EnqueueAttempt(
+                        List.of(),
+                        IntStream.range(0, queues.size())
+                                .mapToObj(i -> entriesOf(
+                                        queues.get(i), occupied.queues().get(i)))
+                                .toList())
+                : new EnqueueAttempt(ofEnqueue(queues, owner, result), List.of());
+    }
+
+    private static List<QueueEntry> entriesOf(Key queue, List<TicketName> names) {
+        return names.stream()
+                .map(name -> new QueueEntry(queue.child(name.toString()), name))
+                .toList();
     }
 
     private static void throwIfFailed(Exchange.Result result) {

@@ -18,6 +18,14 @@ public interface StoreConnection extends AutoCloseable {
     /** Returns the identity that the store gave the session. It must not block. */
     SessionId id();
 
+    /**
+     * Returns whether the next exchanges should use {@link Exchange.Write.EnqueueIfEmpty}, which saves
+     * {@code tryAcquire} a round trip. The default is false. Any thread calls it, and it must not block.
+     */
+    default boolean canEnqueueIfEmpty() {
+        return false;
+    }
+
     /** Returns this connection, or one that it wraps, if it has the given type. Any thread calls it. */
     default <T> Optional<T> unwrap(Class<T> type) {
         return type.isInstance(this) ? Optional.of(type.cast(this)) : Optional.empty();
