@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.InvalidKeyException;
 import io.quorate.Quorate;
 import io.quorate.QuorateException;
-import io.quorate.lease.Contender;
 import io.quorate.lease.ForwardingLease;
 import io.quorate.lease.Lease;
 import io.quorate.lease.LockLease;
@@ -15,6 +14,7 @@ import io.quorate.recipe.RecipeKeys;
 import io.quorate.recipe.RecipeRoots;
 import io.quorate.spi.Ticker;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -115,16 +115,11 @@ public final class QuorateLockProvider implements ExtensibleLockProvider {
     private Optional<SimpleLock> begin(LockConfiguration configuration, DistributedLock lock, LockLease lease)
             throws InterruptedException {
         Ticker ticker = quorate.context().ticker();
-        long start = ticker.nanos();
-        Optional<Contender> ticket = lock.view().all().stream()
-                .filter(contender -> contender.token() == lease.token())
-                .findFirst();
-        if (ticket.isEmpty()) {
-            return Optional.empty();
-        }
-        Reservation reservation = new Reservation(
-                quorate, reservationName(lock.name()), lease, ticket.get().since(), ticker, start);
-        if (!reservation.begin(configuration.getLockAtLeastFor())) {
+        String stored = reservationName(lock.name());
+        Reservation reservation = new Reservation(quorate, stored, lock, lease, ticker);
+        Duration atLeast = configuration.getLockAtLeastFor();
+        if (!(atLeast.isZero() && AbsentReservations.of(quorate).isAbsent(stored, lease))
+                && !reservation.begin(atLeast)) {
             return Optional.empty();
         }
         String name = configuration.getName();
