@@ -179,7 +179,7 @@ final class RunningMemberTest {
         assertThat(run(ExitStatus.FAILED, words("who"))).contains("is not running on this machine");
 
         int port = Integer.parseInt(stale.split(" ", -1)[1]);
-        try (ServerSocket other = new ServerSocket(port, 1, InetAddress.getByName("127.0.0.1"))) {
+        try (ServerSocket other = new ServerSocket(port, 1, InetAddress.getByAddress(new byte[] {127, 0, 0, 1}))) {
             Thread answer = new Thread(() -> {
                 try (var socket = other.accept()) {
                     socket.getInputStream().readNBytes(48);

@@ -35,8 +35,6 @@ public record OperatorFile(int port, Bytes secret, Bytes proof, UUID origin, Str
     /** The length of both secrets, which is that of a password in ZooKeeper's protocol. */
     static final int SECRET_BYTES = 16;
 
-    static final String LOOPBACK = "127.0.0.1";
-
     private static final int MAX_BYTES = 1 << 16;
 
     /** Reports a file that would lead to the member of another directory. */
@@ -112,7 +110,13 @@ public record OperatorFile(int port, Bytes secret, Bytes proof, UUID origin, Str
     }
 
     public InetSocketAddress address() {
-        return new InetSocketAddress(LOOPBACK, port);
+        return loopback(port);
+    }
+
+    /** The member and the command must agree on the address, whichever protocol their JVMs prefer. */
+    @SuppressWarnings("AddressSelection")
+    static InetSocketAddress loopback(int port) {
+        return new InetSocketAddress("127.0.0.1", port);
     }
 
     /** Omits the secrets. */

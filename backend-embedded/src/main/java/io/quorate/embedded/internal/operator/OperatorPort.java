@@ -13,7 +13,6 @@ import io.quorate.spi.kit.IsolatedThread;
 import io.quorate.spi.kit.ViewText;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.InetSocketAddress;
 import java.net.StandardProtocolFamily;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
@@ -89,7 +88,7 @@ public final class OperatorPort implements AutoCloseable {
             throws IOException {
         ServerSocketChannel listener = ServerSocketChannel.open(StandardProtocolFamily.INET);
         try {
-            listener.bind(new InetSocketAddress(OperatorFile.LOOPBACK, 0), BACKLOG);
+            listener.bind(OperatorFile.loopback(0), BACKLOG);
             OperatorFile file = OperatorFile.create(listener.socket().getLocalPort(), directory, cluster, random);
             file.write(disk);
             OperatorPort port = new OperatorPort(disk, file, listener, member, clients, random);

@@ -6,6 +6,7 @@ import io.quorate.Bytes;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The first bytes of a connection to the operator's port. They have the layout of ZooKeeper's request for a session:
@@ -13,13 +14,18 @@ import java.util.Optional;
  */
 record OperatorRequest(Kind kind, long argument) {
 
-    /** The ordinals are sent, so add new kinds at the end. */
     enum Kind {
         /** The connection continues with ZooKeeper's protocol. */
-        SESSION,
-        DESCRIBE,
-        LIST_SESSIONS,
-        END_SESSION
+        SESSION(0),
+        DESCRIBE(1),
+        LIST_SESSIONS(2),
+        END_SESSION(3);
+
+        private final int code;
+
+        Kind(int code) {
+            this.code = code;
+        }
     }
 
     private static final int KIND_AT = 4;
@@ -32,7 +38,7 @@ record OperatorRequest(Kind kind, long argument) {
     byte[] encode(Bytes secret) {
         return ByteBuffer.allocate(BYTES)
                 .putInt(0, BYTES - Integer.BYTES)
-                .putInt(KIND_AT, kind.ordinal())
+                .putInt(KIND_AT, kind.code)
                 .putLong(ARGUMENT_AT, argument)
                 .putInt(SECRET_AT - Integer.BYTES, SECRET_BYTES)
                 .put(SECRET_AT, secret.toByteArray())
@@ -43,9 +49,10 @@ record OperatorRequest(Kind kind, long argument) {
     static Optional<OperatorRequest> decode(ByteBuffer bytes, Bytes secret) {
         byte[] shown = new byte[SECRET_BYTES];
         bytes.get(SECRET_AT, shown);
-        int kind = bytes.getInt(KIND_AT);
-        return MessageDigest.isEqual(secret.toByteArray(), shown) && kind >= 0 && kind < Kind.values().length
-                ? Optional.of(new OperatorRequest(Kind.values()[kind], bytes.getLong(ARGUMENT_AT)))
-                : Optional.empty();
+        return Stream.of(Kind.values())
+                .filter(kind ->
+                        kind.code == bytes.getInt(KIND_AT) && MessageDigest.isEqual(secret.toByteArray(), shown))
+                .map(kind -> new OperatorRequest(kind, bytes.getLong(ARGUMENT_AT)))
+                .findFirst();
     }
 }

@@ -312,8 +312,8 @@ public final class Transfers {
         }
         if (Backends.startsMember(uri)) {
             throw new TransferRefusedException("a member: URI would start that member only for the move; run each"
-                    + " member without the application, as quorate serve --config FILE does, and pass the backend of one,"
-                    + " or use the command quorate move. Start the application on their directories after the move");
+                    + " member without the application, as quorate serve --config FILE does, and pass the backend"
+                    + " of one, or use quorate move. Start the application on their directories after the move");
         }
         try (Backend target = Backends.create(uri)) {
             return move(target, locationOf(uri), options);
