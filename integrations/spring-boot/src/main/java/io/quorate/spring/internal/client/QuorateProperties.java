@@ -70,8 +70,8 @@ public record QuorateProperties(
      * @param createSchema Whether to create and upgrade the schema.
      * @param losslessFailover Whether your database guarantees that a failover loses no commit. If true, Quorate's
      *     writes continue at once after a failover. If a commit is lost nevertheless, a lock can have two holders.
-     * @param flushLocks Whether taking and releasing a lock waits for the database's disk. If false, a crash of the
-     *     database pauses Quorate's writes for a session timeout, and a busy instance loses its locks and leaderships.
+     * @param flushLocks Whether taking a lock waits for the database's disk. If false, a crash of the database pauses
+     *     Quorate's writes for a session timeout, and a busy instance loses its locks and leaderships.
      */
     public record Postgres(
             @DefaultValue("quorate") String schema,
