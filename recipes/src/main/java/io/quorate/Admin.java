@@ -270,16 +270,18 @@ public final class Admin implements RecipeHost {
      * @return false if the contender had left before
      */
     public boolean evict(Contender contender) throws InterruptedException {
-        return evict(contender, List.of());
+        return context.awaitForever(
+                () -> requests.evict(contender.owner(), contender.token(), contender.ticket(), List.of()));
     }
 
     /**
-     * Evicts a contender as {@link #evict(Contender)} does, if all guards hold.
+     * Evicts a contender as {@link #evict(Contender)} does, if a guard holds.
      *
-     * @throws CommitFailedException if a guard does not hold
+     * @throws CommitFailedException if the guard does not hold
      */
     @ForAuthors
-    public boolean evict(Contender contender, List<Guard> guards) throws InterruptedException {
+    public boolean evict(Contender contender, Guard guard) throws InterruptedException {
+        List<Guard> guards = guard.flattened().toList();
         return context.awaitForever(
                 () -> requests.evict(contender.owner(), contender.token(), contender.ticket(), guards));
     }

@@ -115,6 +115,9 @@ final class UnflushedReleasesTest extends ServerTest {
 
     @Test
     void readsContinueWhileTheRepetitionWaitsForAQuarantine() throws Exception {
+        // A new watch would wait together with the repetition.
+        eventually(() -> !server.query("select key from quorate.watches where key like '/locks/kept/%'")
+                .isEmpty());
         loseReleases(1, false);
         server.query("select quorate.advance_epoch(0, 0, 0, true)");
         proxy.refuse(false);

@@ -36,17 +36,7 @@ public interface JobControl {
      */
     @ForAuthors
     static JobControl of(RecipeHost host, String name) {
-        return of(host, name, (pause, requested) -> {});
-    }
-
-    /**
-     * Returns a {@code JobControl} that pauses, resumes or triggers the job only if a precondition holds.
-     *
-     * @throws SessionClosedException if the client is closed
-     */
-    @ForAuthors
-    static JobControl of(RecipeHost host, String name, JobPrecondition precondition) {
-        return EntryJobControl.byName(host.context(), name, precondition);
+        return EntryJobControl.byName(host.context(), name, (pause, requested) -> {});
     }
 
     /** Returns the name of the job. */

@@ -9,6 +9,7 @@ import io.quorate.breaker.internal.sharing.Overrides;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.internal.Printable;
 import io.quorate.job.JobControl;
+import io.quorate.job.JobPrecondition;
 import io.quorate.lock.SemaphoreOverrides;
 import io.quorate.spi.OpenSession;
 import java.time.Duration;
@@ -124,7 +125,7 @@ final class Actions {
     }
 
     private static String run(Admin admin, String name, Map<String, String> order) throws InterruptedException {
-        JobControl job = JobControl.of(admin, name, (pause, isRunRequested) -> {
+        JobControl job = JobPrecondition.control(admin, name, (pause, isRunRequested) -> {
             if (isRunRequested) {
                 throw new NoChangeException("a run of " + name + " is already requested, and has not begun");
             }
@@ -136,13 +137,14 @@ final class Actions {
 
     private static String pause(Admin admin, String name, Map<String, String> order, String reason)
             throws InterruptedException {
-        JobControl.of(admin, name, (pause, isRunRequested) -> SeenState.require(order, SeenState.ofPause(pause)))
+        JobPrecondition.control(
+                        admin, name, (pause, isRunRequested) -> SeenState.require(order, SeenState.ofPause(pause)))
                 .pause(reason);
         return "paused " + name;
     }
 
     private static String resume(Admin admin, String name, Map<String, String> order) throws InterruptedException {
-        JobControl job = JobControl.of(admin, name, (pause, isRunRequested) -> {
+        JobControl job = JobPrecondition.control(admin, name, (pause, isRunRequested) -> {
             if (pause.isEmpty()) {
                 throw new NoChangeException(name + " is not paused");
             }

@@ -70,7 +70,8 @@ final class QueueActions {
                 throw new StaleViewException(Map.of("seen", contender.owner() + " is a holder", "holds", "true"));
             }
             try {
-                if (!admin.evict(contender, mustWait ? stillWaits(view, contender) : List.of())) {
+                List<Guard> guards = mustWait ? stillWaits(view, contender) : List.of();
+                if (!(guards.isEmpty() ? admin.evict(contender) : admin.evict(contender, Guard.allOf(guards)))) {
                     throw hasLeft();
                 }
                 return "evicted " + contender.owner() + " from " + name;

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Entry;
+import io.quorate.Guard;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.SessionId;
@@ -55,6 +56,7 @@ final class SampleCalls {
                 "sample",
                 client,
                 KEY,
+                Guard.exists(KEY),
                 SESSION,
                 SECOND,
                 Bytes.EMPTY,
