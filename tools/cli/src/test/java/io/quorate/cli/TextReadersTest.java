@@ -27,8 +27,13 @@ final class TextReadersTest {
             "(PlainText|PropertiesFile|PemKeys|PemCertificates)(\\.|::)[a-z]|ConfigFormat\\.of|BackendText\\.decode");
 
     /** The classes that read only what the kernel or Quorate has written. */
-    private static final Set<String> OF_MACHINES =
-            Set.of("FileAccess.java", "LastGoodFile.java", "ProcessTree.java", "RestoreNote.java", "SocketTable.java");
+    private static final Set<String> OF_MACHINES = Set.of(
+            "FileAccess.java",
+            "LastGoodFile.java",
+            "OperatorFile.java",
+            "ProcessTree.java",
+            "RestoreNote.java",
+            "SocketTable.java");
 
     @Test
     void filesOfUsersAreDecodedByPlainText() throws IOException {
