@@ -58,15 +58,13 @@ final class PortClientsTest {
             next.join();
 
             assertThatThrownBy(() -> tool.admin()
-                            .evict(
-                                    queue.get(1),
-                                    List.of(Guard.exists(queue.get(0).ticket()))))
+                            .evict(queue.get(1), Guard.exists(queue.get(0).ticket())))
                     .isInstanceOfSatisfying(
                             CommitFailedException.class,
                             e -> assertThat(e.reason()).isEqualTo(CommitFailedException.Reason.GUARD_FAILED));
 
             Contender other = holderOf(first, "payments");
-            assertThat(tool.admin().evict(queue.get(1), List.of(Guard.exists(other.ticket()))))
+            assertThat(tool.admin().evict(queue.get(1), Guard.exists(other.ticket())))
                     .isTrue();
         }
     }
