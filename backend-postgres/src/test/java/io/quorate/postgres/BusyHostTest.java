@@ -73,8 +73,12 @@ final class BusyHostTest extends ServerTest {
     @Test
     void handOverComesWhileAnotherDatabaseBlocksNotifications() throws SQLException {
         Connection notifier = otherDatabase();
-        server.query("create or replace function quorate.commit_durably(p_wait_ms int) returns text language sql as"
-                + " $$ select set_config('synchronous_commit', 'local', true) $$");
+        // Only a reply that counts as flushed renews a session, so both routines must agree on the setting.
+        server.query("""
+                do $do$ begin
+                    execute replace(pg_get_functiondef('quorate.commit_durably'::regproc), $$'on'$$, $$'local'$$);
+                    execute replace(pg_get_functiondef('quorate.first_line'::regproc), $$'on'$$, $$'local'$$);
+                end $do$""");
         awaitRenewals(await(holder.context().session()), 1);
         server.set("synchronous_standby_names", "missing");
         try {
