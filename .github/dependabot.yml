@@ -37,9 +37,6 @@ updates:
         update-types: ['version-update:semver-minor']
       - dependency-name: 'io.netty:*'
         update-types: ['version-update:semver-minor']
-      # Later releases do not run on JDK 17.
-      - dependency-name: 'com.google.errorprone:error_prone_core'
-        versions: ['(2.42.0,)']
 
   - package-ecosystem: npm
     directory: /docs

@@ -14,7 +14,7 @@ spec:
     seccompProfile: {type: RuntimeDefault}
   containers:
     - name: java
-      image: eclipse-temurin:17-jre
+      image: eclipse-temurin:25-jre
       command: [sleep, infinity]
       env:
         - {name: QUORATE_MEMBER_ADDRESSES, value: "shop-{ordinal}.shop-members:7400"}

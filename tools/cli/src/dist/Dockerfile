@@ -4,7 +4,7 @@
 #
 # Without arguments it runs a member, whose settings are the variables QUORATE_MEMBER_*.
 
-FROM eclipse-temurin:17-jre
+FROM eclipse-temurin:25-jre
 
 COPY bin/quorate /opt/quorate/bin/
 COPY lib/quorate.jar /opt/quorate/lib/

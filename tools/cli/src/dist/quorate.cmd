@@ -6,7 +6,7 @@ set "QUORATE_JAVA="
 for %%j in (java.exe) do set "QUORATE_JAVA=%%~$PATH:j"
 if defined JAVA_HOME set "QUORATE_JAVA=%JAVA_HOME%\bin\java.exe"
 if not exist "%QUORATE_JAVA%" (
-  echo quorate: java.exe was not found; install Java 17 or newer, or correct JAVA_HOME 1>&2
+  echo quorate: java.exe was not found; install Java 25 or newer, or correct JAVA_HOME 1>&2
   exit /b 125
 )
 "%QUORATE_JAVA%" %QUORATE_JAVA_OPTS% -jar "%~dp0..\lib\quorate.jar" %*

@@ -24,6 +24,7 @@ final class ReloadTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @SuppressWarnings("ReferenceEquality")
     void userCodeRunsWithTheLoaderThatOpenedItsClient(boolean hasOwnExecutor) throws InterruptedException {
         // Its threads inherit the loader of the thread that submits their first task.
         ExecutorService executor = Executors.newCachedThreadPool();

@@ -102,21 +102,20 @@ final class Steps {
 
     private void add(Exchange.Write write) {
         writes.add(steps.size() + 1);
-        if (write instanceof Exchange.Write.Apply apply) {
-            Commit commit = apply.commit();
-            steps.add(new Step(
-                    "commit",
-                    "",
-                    null,
-                    (long) commit.guards().size() + commit.ops().size()));
-            commit.guards().forEach(guard -> add("guard", guard.key(), null, expectedRevision(guard)));
-            commit.ops().forEach(this::add);
-        } else if (write instanceof Exchange.Write.Enqueue enqueue) {
-            add("enqueue", enqueue);
-        } else if (write instanceof Exchange.Write.EnqueueIfEmpty attempt) {
-            add("try", attempt.enqueue());
-        } else {
-            add("dequeue", ((Exchange.Write.Dequeue) write).ticket(), null, 0);
+        switch (write) {
+            case Exchange.Write.Apply apply -> {
+                Commit commit = apply.commit();
+                steps.add(new Step(
+                        "commit",
+                        "",
+                        null,
+                        (long) commit.guards().size() + commit.ops().size()));
+                commit.guards().forEach(guard -> add("guard", guard.key(), null, expectedRevision(guard)));
+                commit.ops().forEach(this::add);
+            }
+            case Exchange.Write.Enqueue enqueue -> add("enqueue", enqueue);
+            case Exchange.Write.EnqueueIfEmpty attempt -> add("try", attempt.enqueue());
+            case Exchange.Write.Dequeue dequeue -> add("dequeue", dequeue.ticket(), null, 0);
         }
     }
 

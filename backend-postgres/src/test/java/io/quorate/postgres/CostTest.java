@@ -65,7 +65,7 @@ final class CostTest extends ServerTest {
         }
 
         // The first cycles differ, and so do those that coincide with the periodic renewal of a session.
-        Cost usual = Collections.max(costs, Comparator.comparing(cost -> Collections.frequency(costs, cost)));
+        Cost usual = Collections.max(costs, Comparator.comparingInt(cost -> Collections.frequency(costs, cost)));
         assertThat(usual).as("the most frequent of %s", costs).isEqualTo(new Cost(roundTrips, rows));
     }
 

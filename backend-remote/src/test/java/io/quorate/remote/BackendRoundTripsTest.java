@@ -96,6 +96,7 @@ class BackendRoundTripsTest {
     }
 
     @Test
+    @SuppressWarnings("DistinctVarargsChecker")
     void readsThatAreIssuedTogetherShareOneBarrier() throws Exception {
         assertCost(
                 cost(() -> CompletableFuture.supplyAsync(

@@ -100,7 +100,7 @@ final class GrowthRun {
 
     private Cost totals() throws Exception {
         FleetServer.Work work = backend.work();
-        // Unlike the sum over all threads, this includes the threads that have ended. It needs JDK 17.0.9 or newer.
+        // Unlike the sum over all threads, this includes the threads that have ended.
         long bytes = (Long) ManagementFactory.getPlatformMBeanServer()
                 .getAttribute(new ObjectName(ManagementFactory.THREAD_MXBEAN_NAME), "TotalThreadAllocatedBytes");
         Duration cpu = ProcessHandle.current().info().totalCpuDuration().orElseThrow();

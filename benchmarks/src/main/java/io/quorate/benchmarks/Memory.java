@@ -54,7 +54,7 @@ final class Memory {
         }
     }
 
-    /** Unlike the sum over all threads, this includes the threads that have ended. It needs JDK 17.0.9 or newer. */
+    /** Unlike the sum over all threads, this includes the threads that have ended. */
     private static long allocatedBytes() throws JMException {
         return (Long) ManagementFactory.getPlatformMBeanServer()
                 .getAttribute(new ObjectName(ManagementFactory.THREAD_MXBEAN_NAME), "TotalThreadAllocatedBytes");

@@ -33,7 +33,7 @@ public final class StripedRandom {
 
     /** Returns the next number of the calling thread. All its bits are random. */
     public long next() {
-        int stripe = (int) Thread.currentThread().getId() & (STRIPES - 1);
+        int stripe = (int) Thread.currentThread().threadId() & (STRIPES - 1);
         int at = (stripe + 1) * SPACING;
         long last = states[at];
         // Sequences get their seeds in the order of first use. Thread ids differ between runs, and must not matter.

@@ -33,6 +33,7 @@ final class ValueProjection<T> implements Projection<Versioned<T>> {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public Versioned<T> apply(WatchBatch batch) {
         SortedMap<Key, Entry> now = entries.apply(batch);
         if (now != seen) {

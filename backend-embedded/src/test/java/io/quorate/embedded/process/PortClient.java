@@ -61,24 +61,28 @@ final class PortClient implements AutoCloseable {
     private static String perform(ZooKeeper open, VersionedStore.Input input)
             throws KeeperException, InterruptedException {
         Stat stat = new Stat();
-        if (input instanceof VersionedStore.Get get) {
-            catchUp(open);
-            byte[] value = open.getData("/" + get.key(), false, stat);
-            return "found " + open.getSessionId() + " " + stat.getCzxid() + " " + stat.getMzxid() + " "
-                    + new String(value, StandardCharsets.UTF_8);
-        } else if (input instanceof VersionedStore.Create create) {
-            open.create(
-                    "/" + create.key(),
-                    bytes(create.value()),
-                    ZooDefs.Ids.OPEN_ACL_UNSAFE,
-                    CreateMode.PERSISTENT,
-                    stat);
-            return "committed " + open.getSessionId() + " " + stat.getCzxid();
-        } else if (input instanceof VersionedStore.Update update) {
-            Stat updated = open.setData("/" + update.key(), bytes(update.value()), -1);
-            return "committed " + open.getSessionId() + " " + updated.getMzxid();
-        }
-        throw new IllegalArgumentException("no operation for " + input);
+        return switch (input) {
+            case VersionedStore.Get get -> {
+                catchUp(open);
+                byte[] value = open.getData("/" + get.key(), false, stat);
+                yield "found " + open.getSessionId() + " " + stat.getCzxid() + " " + stat.getMzxid() + " "
+                        + new String(value, StandardCharsets.UTF_8);
+            }
+            case VersionedStore.Create create -> {
+                open.create(
+                        "/" + create.key(),
+                        bytes(create.value()),
+                        ZooDefs.Ids.OPEN_ACL_UNSAFE,
+                        CreateMode.PERSISTENT,
+                        stat);
+                yield "committed " + open.getSessionId() + " " + stat.getCzxid();
+            }
+            case VersionedStore.Update update -> {
+                Stat updated = open.setData("/" + update.key(), bytes(update.value()), -1);
+                yield "committed " + open.getSessionId() + " " + updated.getMzxid();
+            }
+            default -> throw new IllegalArgumentException("no operation for " + input);
+        };
     }
 
     private static byte[] bytes(@Nullable String value) {

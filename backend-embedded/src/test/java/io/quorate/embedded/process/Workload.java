@@ -213,16 +213,14 @@ final class Workload {
     }
 
     private static String line(String verb, VersionedStore.Input input) {
-        if (input instanceof VersionedStore.Get get) {
-            return verb + " /" + get.key();
-        } else if (input instanceof VersionedStore.Create create) {
-            return verb + " /" + create.key() + " " + create.value();
-        } else if (input instanceof VersionedStore.Update update) {
-            return verb + " /" + update.key() + " " + update.value() + " " + update.expected();
-        } else if (input instanceof VersionedStore.Delete delete) {
-            return verb + " /" + delete.key() + " " + delete.expected();
-        }
-        throw new IllegalArgumentException("no line for " + input);
+        return switch (input) {
+            case VersionedStore.Get get -> verb + " /" + get.key();
+            case VersionedStore.Create create -> verb + " /" + create.key() + " " + create.value();
+            case VersionedStore.Update update ->
+                verb + " /" + update.key() + " " + update.value() + " " + update.expected();
+            case VersionedStore.Delete delete -> verb + " /" + delete.key() + " " + delete.expected();
+            default -> throw new IllegalArgumentException("no line for " + input);
+        };
     }
 
     private void perform(RunningMember member, UsedKey key, VersionedStore.Input input, String verb)

@@ -27,6 +27,7 @@ final class CommittedByQuorum extends Property {
 
     /** Judges what the leader has counted with a new list that it wrote to its log at the end of the same event. */
     @Override
+    @SuppressWarnings("ReferenceEquality")
     void afterEvent(ObservedMember node) {
         if (doubtful.isEmpty()) {
             return;

@@ -67,6 +67,7 @@ final class ProxiedConnection {
     }
 
     /** Acts on what the selector found. */
+    @SuppressWarnings("ReferenceEquality")
     void ready(SelectionKey key) throws IOException {
         SocketChannel peer = server;
         if (closed || peer == null) {

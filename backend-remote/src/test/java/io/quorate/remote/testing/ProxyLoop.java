@@ -133,6 +133,7 @@ final class ProxyLoop implements Runnable {
         return Math.max(1, TimeUnit.NANOSECONDS.toMillis(next - nowNanos()) + 1);
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void ready(SelectionKey key) {
         if (key.channel() == listener) {
             accept();

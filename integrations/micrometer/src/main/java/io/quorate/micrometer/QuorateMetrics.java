@@ -145,24 +145,23 @@ public final class QuorateMetrics implements QuorateListener, MeterBinder {
 
     private void count(Event event) {
         registries.refresh();
-        if (event instanceof OperationEnded ended) {
-            record(operations.computeIfAbsent(ended.operation(), this::operationMeters), ended.result(), ended.took());
-        } else if (event instanceof SessionEvent.Changed changed) {
-            sessionChanged(changed);
-        } else if (event instanceof JobEvent ofJob) {
-            onJob(jobs.of(ofJob.family()), ofJob);
-        } else if (event instanceof ConfigEvent.RefusalChanged changed) {
-            add(configs.of(changed.family()).refused(), changed.refusing() ? 1 : -1);
-        } else if (event instanceof ConfigEvent.Adopted adopted) {
-            configs.of(adopted.family()).revision().set(adopted.revision());
-        } else if (event instanceof ConfigEvent.Rejected rejected) {
-            configs.of(rejected.family()).rejections().increment(1);
-        } else if (event instanceof BreakerEvent ofBreaker) {
-            onBreaker(breakers.of(ofBreaker.family()), ofBreaker);
-        } else if (event instanceof EventsDropped dropped) {
-            droppedEvents.increment((double) dropped.count());
-        } else {
-            onOwnership(event);
+        switch (event) {
+            case OperationEnded ended ->
+                record(
+                        operations.computeIfAbsent(ended.operation(), this::operationMeters),
+                        ended.result(),
+                        ended.took());
+            case SessionEvent.Changed changed -> sessionChanged(changed);
+            case JobEvent ofJob -> onJob(jobs.of(ofJob.family()), ofJob);
+            case ConfigEvent.RefusalChanged changed ->
+                add(configs.of(changed.family()).refused(), changed.refusing() ? 1 : -1);
+            case ConfigEvent.Adopted adopted ->
+                configs.of(adopted.family()).revision().set(adopted.revision());
+            case ConfigEvent.Rejected rejected ->
+                configs.of(rejected.family()).rejections().increment(1);
+            case BreakerEvent ofBreaker -> onBreaker(breakers.of(ofBreaker.family()), ofBreaker);
+            case EventsDropped dropped -> droppedEvents.increment((double) dropped.count());
+            default -> onOwnership(event);
         }
     }
 

@@ -75,23 +75,22 @@ final class Attachment implements Sharing.Breaker {
     // ---------------------------------------------------------------- from the breaker
 
     private void onEvent(CircuitBreakerEvent event) {
-        if (event instanceof CircuitBreakerOnStateTransitionEvent change) {
-            StateTransition transition = change.getStateTransition();
-            if (Thread.currentThread().equals(changingWait) && transition.getToState() == State.OPEN) {
-                replaced = transition.getFromState();
+        switch (event) {
+            case CircuitBreakerOnStateTransitionEvent change -> {
+                StateTransition transition = change.getStateTransition();
+                if (Thread.currentThread().equals(changingWait) && transition.getToState() == State.OPEN) {
+                    replaced = transition.getFromState();
+                }
+                onTransition(transition.getFromState(), transition.getToState());
+                if (isStarted) {
+                    refreshOverride();
+                }
             }
-            onTransition(transition.getFromState(), transition.getToState());
-            if (isStarted) {
-                refreshOverride();
-            }
-        } else if (event instanceof CircuitBreakerOnSuccessEvent success) {
-            sharing.onOutcome(success.getElapsedDuration().compareTo(config.getSlowCallDurationThreshold()) > 0);
-        } else if (event instanceof CircuitBreakerOnErrorEvent) {
-            sharing.onOutcome(true);
-        } else if (event instanceof CircuitBreakerOnResetEvent) {
-            onTransition(State.CLOSED, State.CLOSED);
-        } else {
-            sharing.onCall();
+            case CircuitBreakerOnSuccessEvent success ->
+                sharing.onOutcome(success.getElapsedDuration().compareTo(config.getSlowCallDurationThreshold()) > 0);
+            case CircuitBreakerOnErrorEvent _ -> sharing.onOutcome(true);
+            case CircuitBreakerOnResetEvent _ -> onTransition(State.CLOSED, State.CLOSED);
+            default -> sharing.onCall();
         }
     }
 

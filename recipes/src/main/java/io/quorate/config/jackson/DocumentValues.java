@@ -55,8 +55,8 @@ final class DocumentValues {
         int last = indexes.size() - 1;
         switch (token) {
             case "END_OBJECT", "END_ARRAY" -> {
-                indexes.remove(last);
-                names.remove(last);
+                indexes.removeLast();
+                names.removeLast();
             }
             case "FIELD_NAME", "PROPERTY_NAME" -> {
                 names.set(last, text);

@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 final class OpeningSession {
 
     private final ReentrantLock lock = new ReentrantLock();
+
+    @SuppressWarnings("UndefinedEquals") // Futures are equal only if they are identical.
     private final Set<CompletableFuture<Session>> waiting = new LinkedHashSet<>();
+
     private final CompletableFuture<Session> outcome = new CompletableFuture<>();
     private boolean allNotified;
 

@@ -18,7 +18,7 @@ public class IsolatedThread extends Thread {
     public IsolatedThread(Runnable task, String name) {
         super(null, task, BackendText.printable(name), 0, false);
         setDaemon(true);
-        // Since JDK 19, a thread that inherits no values gets the system class loader.
+        // A thread that inherits no values gets the system class loader.
         setContextClassLoader(currentThread().getContextClassLoader());
     }
 

@@ -37,6 +37,7 @@ public final class RivalProvider implements BackendProvider {
                         : method.invoke(backend, args));
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private static Session withRival(Session session, URI uri) {
         return proxy(Session.class, (self, method, args) -> {
             if (method.getName().equals("commit")

@@ -94,6 +94,7 @@ final class ElectionTaskTest extends ModelClients {
 
     /** A closing job steps down when its election's close timeout ends. A second interrupt would abort its cleanup. */
     @Test
+    @SuppressWarnings("InterruptedInCatchBlock")
     void stepDownAndCloseTimeoutInterruptATaskOnlyOnce() throws InterruptedException {
         LeaderElection election = leading(builder.finishOnClose(true));
         Semaphore steps = new Semaphore(0);

@@ -187,6 +187,7 @@ final class LeadershipSimulation {
         simulation.fixture().close();
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void check() {
         List<Leadership> held = new ArrayList<>();
         for (Participating one : all) {

@@ -110,6 +110,7 @@ final class LockSimulation {
             });
         }
 
+        @SuppressWarnings("ReferenceEquality")
         private void over(LockLease ended) {
             if (lease == ended) {
                 lease = null;

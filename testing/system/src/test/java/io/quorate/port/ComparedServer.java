@@ -228,19 +228,16 @@ final class ComparedServer implements AutoCloseable {
     private String results(MultiResponse response) {
         List<String> texts = new ArrayList<>();
         for (OpResult result : response) {
-            if (result instanceof OpResult.CreateResult create) {
-                Stat stat = create.getStat();
-                texts.add(result.getType() + " " + create.getPath() + " " + (stat == null ? "" : stat(stat)));
-            } else if (result instanceof OpResult.SetDataResult set) {
-                texts.add("set " + stat(set.getStat()));
-            } else if (result instanceof OpResult.ErrorResult error) {
-                texts.add("error " + error.getErr());
-            } else if (result instanceof OpResult.GetDataResult get) {
-                texts.add(data(get.getData()) + " " + stat(get.getStat()));
-            } else if (result instanceof OpResult.GetChildrenResult get) {
-                texts.add(sorted(get.getChildren()));
-            } else {
-                texts.add("type " + result.getType());
+            switch (result) {
+                case OpResult.CreateResult create -> {
+                    Stat stat = create.getStat();
+                    texts.add(result.getType() + " " + create.getPath() + " " + (stat == null ? "" : stat(stat)));
+                }
+                case OpResult.SetDataResult set -> texts.add("set " + stat(set.getStat()));
+                case OpResult.ErrorResult error -> texts.add("error " + error.getErr());
+                case OpResult.GetDataResult get -> texts.add(data(get.getData()) + " " + stat(get.getStat()));
+                case OpResult.GetChildrenResult get -> texts.add(sorted(get.getChildren()));
+                default -> texts.add("type " + result.getType());
             }
         }
         return texts.toString();

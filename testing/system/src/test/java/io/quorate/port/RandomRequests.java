@@ -56,6 +56,7 @@ final class RandomRequests {
         this.random = random;
     }
 
+    @SuppressWarnings("MixedMutabilityReturnType")
     List<Sent> next() {
         if (random.nextInt(12) == 0) {
             // A server answers this at once, and judges requests that are under way by the former access list.

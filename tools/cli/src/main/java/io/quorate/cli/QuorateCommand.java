@@ -34,10 +34,7 @@ import io.quorate.cli.transfer.RecoverCommand;
 import io.quorate.cli.transfer.RestoreCommand;
 import io.quorate.recipe.AuditedAction;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.io.UncheckedIOException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.time.Duration;
 import java.util.Locale;
@@ -98,15 +95,9 @@ public final class QuorateCommand extends Invocation {
 
     /** Runs the command and ends the process with its exit status. */
     public static void main(String[] args) {
-        // Otherwise Java 22 to 24 report a console even without a terminal.
-        System.setProperty("jdk.console", "java.base");
         // The default is 380 KB for each request. The JDK reads this limit once, when it creates its first HTTP server.
         System.getProperties().putIfAbsent("sun.net.httpserver.maxReqHeaderSize", "16384");
         CommandLine line = commandLine(Quorate.Builder::open);
-        if (Charset.defaultCharset().equals(StandardCharsets.US_ASCII)) {
-            // Cron and systemd set no locale, and Java would print a question mark for each other character.
-            line.setOut(new PrintWriter(System.out, true, StandardCharsets.UTF_8));
-        }
         line.setExecutionStrategy(parsed -> {
             refuseUndecodable(parsed);
             configureLog(parsed);

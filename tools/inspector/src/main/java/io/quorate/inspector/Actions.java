@@ -55,6 +55,7 @@ final class Actions {
      * @throws StaleViewException if the state differs from the one that the operator has seen
      * @throws OutcomeUnknownException if the backend did not confirm it within the operation timeout of the client
      */
+    @SuppressWarnings("MixedMutabilityReturnType")
     Map<String, Object> act(Map<String, String> order) throws InterruptedException {
         String name = required(order, "name");
         String reason = required(order, "reason");

@@ -34,6 +34,7 @@ final class PageQueries {
      *     {@code rows}; {@code sort} to begin with the urgent ones; the name of one {@code item} to show in detail
      * @throws IllegalArgumentException if a parameter makes no sense
      */
+    @SuppressWarnings("ReferenceEquality")
     Map<String, Object> answer(Map<String, String> parameters) throws InterruptedException {
         Search search = new Search(quorate.context(), parameters.getOrDefault("search", ""));
         Section<?> section = sections.get(parameters.getOrDefault("section", ""));

@@ -15,6 +15,7 @@ final class TransactionText {
     private TransactionText() {}
 
     /** Returns one line for the transaction and one for each key. */
+    @SuppressWarnings("MixedMutabilityReturnType")
     static List<String> lines(byte[] payload) {
         Txn txn;
         try {

@@ -25,6 +25,7 @@ final class Inbox implements MemberStore.Listener {
      * Runs all tasks; returns whether there were any. A member that has halted only waits for the release of its
      * storage.
      */
+    @SuppressWarnings("ReferenceEquality")
     boolean drain() {
         boolean worked = false;
         for (Runnable next = tasks.poll(); next != null; next = tasks.poll()) {

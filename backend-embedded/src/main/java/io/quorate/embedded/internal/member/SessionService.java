@@ -440,16 +440,12 @@ public final class SessionService {
     }
 
     private void fromLeader(PeerMessage message) {
-        if (message instanceof PeerMessage.StorageFull) {
-            disk.ensembleIsFull();
-        } else if (message instanceof PeerMessage.StateRoom smallest) {
-            member.heap.leaderReports(smallest);
-        } else if (message instanceof PeerMessage.StandAside) {
-            disk.standAside();
-        } else if (message instanceof PeerMessage.Diverged diverged) {
-            throw new DivergedException(diverged);
-        } else {
-            onReply(message);
+        switch (message) {
+            case PeerMessage.StorageFull _ -> disk.ensembleIsFull();
+            case PeerMessage.StateRoom smallest -> member.heap.leaderReports(smallest);
+            case PeerMessage.StandAside _ -> disk.standAside();
+            case PeerMessage.Diverged diverged -> throw new DivergedException(diverged);
+            default -> onReply(message);
         }
     }
 

@@ -35,22 +35,18 @@ public sealed interface PeerMessage {
 
     /** Returns the approximate heap size of the message in bytes. */
     default long weight() {
-        if (this instanceof Protocol protocol) {
-            return protocol.message() instanceof Message.Propose propose ? weight(propose.records()) : OVERHEAD_BYTES;
-        } else if (this instanceof Submit submit) {
-            return submit.operation().weight();
-        } else if (this instanceof Control control) {
-            return control.request().weight();
-        } else if (this instanceof SnapshotChunk chunk) {
-            return OVERHEAD_BYTES + chunk.bytes().length;
-        } else if (this instanceof RoundConfirmed confirmed) {
-            return OVERHEAD_BYTES + 24L * confirmed.gone().size();
-        } else if (this instanceof AskRound ask) {
-            return OVERHEAD_BYTES + 24L * ask.sessions().size();
-        } else if (this instanceof Report report) {
-            return OVERHEAD_BYTES + report.text().length();
-        }
-        return OVERHEAD_BYTES;
+        return switch (this) {
+            case Protocol protocol ->
+                protocol.message() instanceof Message.Propose propose ? weight(propose.records()) : OVERHEAD_BYTES;
+            case Submit submit -> submit.operation().weight();
+            case Control control -> control.request().weight();
+            case SnapshotChunk chunk -> OVERHEAD_BYTES + chunk.bytes().length;
+            case RoundConfirmed confirmed ->
+                OVERHEAD_BYTES + 24L * confirmed.gone().size();
+            case AskRound ask -> OVERHEAD_BYTES + 24L * ask.sessions().size();
+            case Report report -> OVERHEAD_BYTES + report.text().length();
+            default -> OVERHEAD_BYTES;
+        };
     }
 
     /** Returns the approximate heap size of a proposal with these records. */

@@ -107,14 +107,11 @@ public final class StateMachine {
     }
 
     private void applyChange(long index, long timeMillis, SessionRecord session, NodeChange change) {
-        if (change instanceof NodeChange.Created created) {
-            noteChanged(create(index, timeMillis, session, created), false);
-        } else if (change instanceof NodeChange.Updated updated) {
-            noteChanged(tree.update(index, timeMillis, updated), false);
-        } else if (change instanceof NodeChange.Permitted permitted) {
-            noteChanged(tree.permit(permitted), false);
-        } else {
-            delete(index, change.path());
+        switch (change) {
+            case NodeChange.Created created -> noteChanged(create(index, timeMillis, session, created), false);
+            case NodeChange.Updated updated -> noteChanged(tree.update(index, timeMillis, updated), false);
+            case NodeChange.Permitted permitted -> noteChanged(tree.permit(permitted), false);
+            default -> delete(index, change.path());
         }
     }
 

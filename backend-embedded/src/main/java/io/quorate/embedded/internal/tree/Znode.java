@@ -260,6 +260,7 @@ public final class Znode {
 
     /** Returns a hash that is equal in every run, so that the order of a set never depends on memory addresses. */
     @Override
+    @SuppressWarnings("EqualsHashCode") // Nodes are equal only if they are identical.
     public int hashCode() {
         return Long.hashCode(pathHash);
     }

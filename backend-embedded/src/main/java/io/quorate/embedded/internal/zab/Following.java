@@ -119,60 +119,48 @@ final class Following extends Role {
 
     @Override
     void receive(int sender, Message message) {
-        if (message instanceof Message.Propose m) {
-            onPropose(sender, m);
-        } else if (message instanceof Message.Commit m) {
-            onCommit(sender, m);
-        } else if (message instanceof Message.Ack m) {
-            onAck(sender, m);
-        } else if (message instanceof Message.Ping m) {
-            onPing(sender, m);
-        } else if (message instanceof Message.LeaderInfo m) {
-            onLeaderInfo(sender, m);
-        } else if (message instanceof Message.Replaced m) {
-            onReplaced(sender, m);
-        } else if (message instanceof Message.Excluded m) {
-            onExcluded(sender, m);
-        } else if (message instanceof Message.Diff m) {
-            onDiff(sender, m);
-        } else if (message instanceof Message.Truncate m) {
-            onTruncate(sender, m);
-        } else if (message instanceof Message.Snapshot m) {
-            onSnapshot(sender, m);
-        } else if (message instanceof Message.NewLeader m) {
-            onNewLeader(sender, m);
-        } else if (message instanceof Message.UpToDate m) {
-            onUpToDate(sender, m);
-        } else if (message instanceof Message.Admit m) {
-            onAdmit(sender, m);
-        } else if (message instanceof Message.HandOver m) {
-            onHandOver(sender, m);
-        } else {
-            super.receive(sender, message);
+        switch (message) {
+            case Message.Propose m -> onPropose(sender, m);
+            case Message.Commit m -> onCommit(sender, m);
+            case Message.Ack m -> onAck(sender, m);
+            case Message.Ping m -> onPing(sender, m);
+            case Message.LeaderInfo m -> onLeaderInfo(sender, m);
+            case Message.Replaced m -> onReplaced(sender, m);
+            case Message.Excluded m -> onExcluded(sender, m);
+            case Message.Diff m -> onDiff(sender, m);
+            case Message.Truncate m -> onTruncate(sender, m);
+            case Message.Snapshot m -> onSnapshot(sender, m);
+            case Message.NewLeader m -> onNewLeader(sender, m);
+            case Message.UpToDate m -> onUpToDate(sender, m);
+            case Message.Admit m -> onAdmit(sender, m);
+            case Message.HandOver m -> onHandOver(sender, m);
+            default -> super.receive(sender, message);
         }
     }
 
     @Override
     void complete(StorageCompletion completion) {
-        if (completion instanceof StorageCompletion.Appended c) {
-            durable = c.durable();
-            if (durable.index() > end.index()) {
-                throw new InvariantViolation("GaplessHistory: more is durable than was logged");
+        switch (completion) {
+            case StorageCompletion.Appended c -> {
+                durable = c.durable();
+                if (durable.index() > end.index()) {
+                    throw new InvariantViolation("GaplessHistory: more is durable than was logged");
+                }
+                acknowledge();
             }
-            acknowledge();
-        } else if (completion instanceof StorageCompletion.PromisePersisted c) {
-            onPromisePersisted(c);
-        } else if (completion instanceof StorageCompletion.Truncated c) {
-            durable = c.durable();
-            end = c.end();
-            releaseHeld();
-        } else if (completion instanceof StorageCompletion.SnapshotInstalled c) {
-            durable = c.durable();
-            end = c.point();
-            peer.restored(c.point().index());
-            releaseHeld();
-        } else {
-            super.complete(completion);
+            case StorageCompletion.PromisePersisted c -> onPromisePersisted(c);
+            case StorageCompletion.Truncated c -> {
+                durable = c.durable();
+                end = c.end();
+                releaseHeld();
+            }
+            case StorageCompletion.SnapshotInstalled c -> {
+                durable = c.durable();
+                end = c.point();
+                peer.restored(c.point().index());
+                releaseHeld();
+            }
+            default -> super.complete(completion);
         }
     }
 

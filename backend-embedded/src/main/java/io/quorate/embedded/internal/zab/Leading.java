@@ -218,16 +218,12 @@ final class Leading extends Role {
 
     @Override
     void receive(int sender, Message message) {
-        if (message instanceof Message.Ack m) {
-            onAck(sender, m);
-        } else if (message instanceof Message.Pong m) {
-            onPong(sender, m);
-        } else if (message instanceof Message.AckEpoch m) {
-            onAckEpoch(sender, m);
-        } else if (message instanceof Message.Admitted m) {
-            onAdmitted(sender, m);
-        } else {
-            super.receive(sender, message);
+        switch (message) {
+            case Message.Ack m -> onAck(sender, m);
+            case Message.Pong m -> onPong(sender, m);
+            case Message.AckEpoch m -> onAckEpoch(sender, m);
+            case Message.Admitted m -> onAdmitted(sender, m);
+            default -> super.receive(sender, message);
         }
     }
 

@@ -114,6 +114,7 @@ record Identities(List<Identity> all, Subtrees subtrees) {
     }
 
     /** Returns the grants up to the first one that exceeds the limit; none if one is not valid. */
+    @SuppressWarnings("MixedMutabilityReturnType")
     private List<Grant> expand(List<Grant> asked) {
         List<Grant> grants = new ArrayList<>();
         // A client can choose grants with equal hashes, which would make a hash set take quadratic time.

@@ -478,26 +478,33 @@ public final class SteppedStore implements MemberStore {
 
     /** A power cut cannot undo this any more. */
     private void note(Event event) {
-        if (event instanceof StorageCompletion.Appended appended) {
-            Asked next;
-            do {
-                next = appends.remove();
-                image.appended(next.records());
-            } while (next.roleNumber() != appended.roleNumber() || next.last() != appended.lastIndex());
-        } else if (event instanceof StorageCompletion.Truncated truncated) {
-            underWay.remove(0);
-            image.truncated(truncated.end().index());
-        } else if (event instanceof StorageCompletion.PromisePersisted persisted) {
-            image.promised(persisted.promise());
-        } else if (event instanceof StorageCompletion.SnapshotInstalled installed) {
-            underWay.remove(0);
-            image.installed(installed.point());
-        } else if (event instanceof Event.SnapshotTaken taken) {
-            meet(DiskCoincidence.NEW_SEGMENT_DURING_SNAPSHOT, !newestSegment().equals(segmentAtSnapshot));
-            segmentAtSnapshot = null;
-            image.compacted(taken.snapshot(), taken.base());
-        } else {
-            return;
+        switch (event) {
+            case StorageCompletion.Appended appended -> {
+                Asked next;
+                do {
+                    next = appends.remove();
+                    image.appended(next.records());
+                } while (next.roleNumber() != appended.roleNumber() || next.last() != appended.lastIndex());
+            }
+            case StorageCompletion.Truncated truncated -> {
+                underWay.remove(0);
+                image.truncated(truncated.end().index());
+            }
+            case StorageCompletion.PromisePersisted persisted -> image.promised(persisted.promise());
+            case StorageCompletion.SnapshotInstalled installed -> {
+                underWay.remove(0);
+                image.installed(installed.point());
+            }
+            case Event.SnapshotTaken taken -> {
+                meet(
+                        DiskCoincidence.NEW_SEGMENT_DURING_SNAPSHOT,
+                        !newestSegment().equals(segmentAtSnapshot));
+                segmentAtSnapshot = null;
+                image.compacted(taken.snapshot(), taken.base());
+            }
+            default -> {
+                return;
+            }
         }
         surroundings.onDiskChanged();
     }

@@ -165,29 +165,35 @@ final class ConfigTruth {
         List<Change> its = changes.stream()
                 .filter(change -> change.makers().contains(call))
                 .toList();
-        if (result == Result.CONFIRMED) {
-            boolean hasLanded = switch (call.kind) {
-                case WITHDRAW -> !its.isEmpty();
-                case CANARY, WIDEN ->
-                    its.stream().anyMatch(change -> change.head().canary() == revision);
-                // Another publisher may have promoted it.
-                case ROLLOUT -> wasPublished(revision) && call.equals(creatorOf(revision));
-                default -> its.stream().anyMatch(change -> change.head().published() == revision);
-            };
-            require(hasLanded, "NoLostPublish", call + " has not landed as revision " + revision);
-        } else if (result == Result.WITHDRAWN) {
-            // A rollout cannot know of a promotion that has left the history, or that follows a takeover of its canary.
-            boolean wasTakenOver =
-                    anyHead(past -> past.canary() == revision && past.rollout().isEmpty());
-            require(
-                    wasTakenOver || (canary() != revision && !head.history().contains(revision)),
-                    "WithdrawnIsOver",
-                    call + " has left " + head);
-        } else if (result == Result.FAILED) {
-            for (Change change : its) {
-                change.makers().remove(call);
-                require(!change.makers().isEmpty(), "FailedNeverLands", call + " has written " + change.head());
+        switch (result) {
+            case Result.CONFIRMED -> {
+                boolean hasLanded = switch (call.kind) {
+                    case WITHDRAW -> !its.isEmpty();
+                    case CANARY, WIDEN ->
+                        its.stream().anyMatch(change -> change.head().canary() == revision);
+                    // Another publisher may have promoted it.
+                    case ROLLOUT -> wasPublished(revision) && call.equals(creatorOf(revision));
+                    default -> its.stream().anyMatch(change -> change.head().published() == revision);
+                };
+                require(hasLanded, "NoLostPublish", call + " has not landed as revision " + revision);
             }
+            case Result.WITHDRAWN -> {
+                // A rollout cannot know of a promotion that has left the history, or that follows a takeover of its
+                // canary.
+                boolean wasTakenOver = anyHead(
+                        past -> past.canary() == revision && past.rollout().isEmpty());
+                require(
+                        wasTakenOver || (canary() != revision && !head.history().contains(revision)),
+                        "WithdrawnIsOver",
+                        call + " has left " + head);
+            }
+            case Result.FAILED -> {
+                for (Change change : its) {
+                    change.makers().remove(call);
+                    require(!change.makers().isEmpty(), "FailedNeverLands", call + " has written " + change.head());
+                }
+            }
+            default -> {}
         }
     }
 
@@ -207,6 +213,7 @@ final class ConfigTruth {
         return timely;
     }
 
+    @SuppressWarnings("MixedMutabilityReturnType")
     private List<ConfigCall> callsThatWant(Head next) {
         long newest = Math.max(next.published(), next.canary());
         Entry stored = engine.committed(StoredConfig.keyOf(NAME, newest), next.index());

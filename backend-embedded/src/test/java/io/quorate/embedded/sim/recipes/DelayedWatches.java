@@ -69,6 +69,7 @@ final class DelayedWatches implements AlteredBackend.Interceptor {
     }
 
     /** Delivers the batches of a session in the order of their revisions. Runs on its event loop. */
+    @SuppressWarnings("ReferenceEquality")
     private void deliver(Session session) {
         waiting.stream()
                 .filter(delayed -> delayed.session == session)

@@ -217,6 +217,7 @@ final class JobWorkload implements Workload {
             return end;
         }
 
+        @SuppressWarnings("ReferenceEquality")
         private void end(JobRun run, CompletableFuture<@Nullable Void> end, boolean done) {
             if (end.isDone()) {
                 return;

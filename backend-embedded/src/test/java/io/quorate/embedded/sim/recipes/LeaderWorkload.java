@@ -156,6 +156,7 @@ final class LeaderWorkload implements Workload {
         }
 
         /** Checks repeatedly that a stopping task has its ticket, unless the session or the operator has removed it. */
+        @SuppressWarnings("ReferenceEquality")
         private void expectTicket(Leadership leadership, long session) {
             if (working != leadership || client.isClosing() || !engine.isOpen(session)) {
                 return;
@@ -170,6 +171,7 @@ final class LeaderWorkload implements Workload {
             client.whenNotHanging(() -> complete(leadership, end));
         }
 
+        @SuppressWarnings("ReferenceEquality")
         private void complete(Leadership leadership, CompletableFuture<@Nullable Void> end) {
             if (!end.isDone()) {
                 working = working == leadership ? null : working;
@@ -214,6 +216,7 @@ final class LeaderWorkload implements Workload {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void checkHeld(Set<Leadership> held) {
         // A candidate whose entry was removed does not know it yet. The others need not wait for it.
         held.removeIf(each -> truth.isTakenAway(each.token()));

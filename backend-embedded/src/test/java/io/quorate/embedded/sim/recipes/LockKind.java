@@ -62,10 +62,8 @@ enum LockKind {
                     () -> semaphore.requestRevocationAsync("please"));
         }
 
-        /**
-         * The client uses the number of permits at the time of its ticket or later. Lowering the number revokes no
-         * permits.
-         */
+        // The client uses the number of permits at the time of its ticket or later. Lowering the number revokes no
+        // permits.
         @Override
         boolean isGranted(SimulatedEngine engine, Entry ticket, List<Entry> ahead) {
             int most = engine.versionsSince(PERMITS, ticket.createRevision()).stream()

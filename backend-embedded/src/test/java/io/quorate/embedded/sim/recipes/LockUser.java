@@ -223,6 +223,7 @@ final class LockUser {
     }
 
     /** Becomes a reader, so that other readers can enter. */
+    @SuppressWarnings("ReferenceEquality")
     private void downgrade(WriteLease writing) {
         if (lease != writing || !writing.isHeld()) {
             return;
@@ -257,6 +258,7 @@ final class LockUser {
         client.whenNotHanging(() -> release(granted));
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void release(LockLease granted) {
         if (lease != granted) {
             return;
@@ -277,6 +279,7 @@ final class LockUser {
         workload.released();
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void over(LockLease ended) {
         if (lease == ended) {
             lease = null;

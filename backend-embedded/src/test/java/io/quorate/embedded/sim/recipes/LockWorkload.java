@@ -79,6 +79,7 @@ final class LockWorkload implements Workload {
     }
 
     /** Called when a user performs an action that only one may perform at a time. */
+    @SuppressWarnings("ReferenceEquality")
     void act(LockUser user, LockLease granted) {
         if (!user.claim().isWhole() || user.lease() != granted) {
             return;

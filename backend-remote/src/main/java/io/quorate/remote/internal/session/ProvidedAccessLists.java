@@ -38,6 +38,7 @@ final class ProvidedAccessLists implements AccessLists {
     }
 
     @Override
+    @SuppressWarnings("MixedMutabilityReturnType")
     public List<ACL> of(String path) {
         try {
             List<ACL> acl = provider.getAclForPath(path);

@@ -195,29 +195,29 @@ enum LeaseForm {
 
     private Runnable start(ApplicationContext application, Quorate quorate, String name, Body body)
             throws InterruptedException {
-        switch (this) {
+        return switch (this) {
             case ELECTION -> {
                 LeaderElection election = quorate.startElection(name, term -> runAndStay(term, body));
-                return election::close;
+                yield election::close;
             }
             case SHARD -> {
                 ShardOwner owner = ShardOwner.builder(name, 1)
                         .task(shard -> runAndStay(shard, body))
                         .build(quorate);
                 owner.start();
-                return owner::close;
+                yield owner::close;
             }
             case JOB -> {
                 ScheduledJob job = quorate.startJob(name, Schedule.cron("@yearly", ZoneOffset.UTC), body::run);
                 job.runNow();
-                return job::close;
+                yield job::close;
             }
             default -> {
                 application.getBean(JobBean.class).body.complete(body);
                 quorate.job(name).runNow();
-                return () -> {};
+                yield () -> {};
             }
-        }
+        };
     }
 
     private static void runAndStay(Leadership term, Body body) throws InterruptedException {

@@ -13,6 +13,7 @@ public final class Timeline {
     private final long start = ticker.nanos();
     private final List<String> lines = new CopyOnWriteArrayList<>();
 
+    @SuppressWarnings("AnnotateFormatMethod") // Without details, the text is no format.
     public void tell(String who, String what, @Nullable Object... details) {
         String happened = details.length == 0 ? what : String.format(Locale.ROOT, what, details);
         lines.add(who + " " + happened);

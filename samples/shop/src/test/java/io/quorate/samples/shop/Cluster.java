@@ -52,7 +52,7 @@ final class Cluster implements AutoCloseable {
                 "mkdir pods dns; cp \"$1\"/{samples/kubernetes/*.yaml,tools/monitoring/alerts.yaml} .",
                 Path.of("../..").toAbsolutePath());
         images.put("alpine/kubectl:1.34.1", new Image(shell).withKubectl());
-        images.put("eclipse-temurin:17-jre", new Image(shell));
+        images.put("eclipse-temurin:25-jre", new Image(shell));
         this.controlPlane = shell.start(Path.of("logs/start.log"), "start-control-plane");
         eventually(() -> api.list(KubernetesApi.CERTIFICATES));
         repeat(this::updatePods);

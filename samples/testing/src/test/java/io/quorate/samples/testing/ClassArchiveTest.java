@@ -21,9 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Gate
 class ClassArchiveTest {
 
-    private static final boolean HAS_AOT_CACHE = Runtime.version().feature() >= 25;
-    private static final String MAKE = HAS_AOT_CACHE ? "-XX:AOTCacheOutput=" : "-XX:ArchiveClassesAtExit=";
-    private static final String USE = HAS_AOT_CACHE ? "-XX:AOTCache=" : "-XX:SharedArchiveFile=";
+    private static final String MAKE = "-XX:AOTCacheOutput=";
+    private static final String USE = "-XX:AOTCache=";
     private static final String TRAINING = "io.quorate.testing.junit.FirstStart";
     private static final String CONSOLE = "org.junit.platform.console.ConsoleLauncher";
 
@@ -39,7 +38,7 @@ class ClassArchiveTest {
         Path archive = directory.resolve("quorate.archive");
 
         String loaded = run(MAKE + archive, "-Xlog:class+load", "-cp", String.join(File.pathSeparator, jars), TRAINING);
-        // The JDK decides which of these classes it archives. JDK 17 leaves out a jar with a space in its path.
+        // The JDK decides which of these classes it archives.
         assertThat(loaded).contains(" io.quorate.embedded.internal.tree.StateMachine source: ");
         assertThat(archive).isNotEmptyFile();
         folders.addAll(0, jars);

@@ -27,7 +27,7 @@ final class EventList<I, O> {
         removed.forEach(operation -> add(events, operation, Presence.REMOVED));
         events.sort(Comparator.<HistoryEvent<I, O>>comparingLong(HistoryEvent::time)
                 .thenComparing(event -> !event.isCall)
-                .thenComparing(event -> event.index));
+                .thenComparingInt(event -> event.index));
         link(events);
     }
 

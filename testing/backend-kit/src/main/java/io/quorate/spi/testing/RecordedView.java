@@ -71,14 +71,14 @@ final class RecordedView implements WatchListener {
     }
 
     private void check(WatchBatch batch, WatchBatch.Change change) {
-        if (change instanceof WatchBatch.Change.Put put) {
-            demand(put.entry().modRevision() <= batch.revision(), "shows what comes after its revision", batch);
-        } else if (change instanceof WatchBatch.Change.Joined joined) {
-            demand(!places.containsKey(joined.key()), "lets a ticket join twice", batch);
-        } else if (change instanceof WatchBatch.Change.Left left) {
-            demand(places.containsKey(left.key()), "lets a ticket leave that is not there", batch);
-        } else {
-            demand(batch.gap() || entries.containsKey(change.key()), "removes what is not there", batch);
+        switch (change) {
+            case WatchBatch.Change.Put put ->
+                demand(put.entry().modRevision() <= batch.revision(), "shows what comes after its revision", batch);
+            case WatchBatch.Change.Joined joined ->
+                demand(!places.containsKey(joined.key()), "lets a ticket join twice", batch);
+            case WatchBatch.Change.Left left ->
+                demand(places.containsKey(left.key()), "lets a ticket leave that is not there", batch);
+            default -> demand(batch.gap() || entries.containsKey(change.key()), "removes what is not there", batch);
         }
     }
 
@@ -89,14 +89,11 @@ final class RecordedView implements WatchListener {
     }
 
     private void apply(WatchBatch.Change change) {
-        if (change instanceof WatchBatch.Change.Put put) {
-            entries.put(put.key(), put.entry());
-        } else if (change instanceof WatchBatch.Change.Removed) {
-            entries.remove(change.key());
-        } else if (change instanceof WatchBatch.Change.Joined joined) {
-            places.put(joined.key(), joined.place());
-        } else {
-            places.remove(change.key());
+        switch (change) {
+            case WatchBatch.Change.Put put -> entries.put(put.key(), put.entry());
+            case WatchBatch.Change.Removed _ -> entries.remove(change.key());
+            case WatchBatch.Change.Joined joined -> places.put(joined.key(), joined.place());
+            default -> places.remove(change.key());
         }
     }
 

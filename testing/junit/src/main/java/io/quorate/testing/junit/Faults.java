@@ -214,7 +214,7 @@ public final class Faults {
      * @param groups ids of members, each at most once; the remaining members form one more group
      */
     @SafeVarargs
-    @SuppressWarnings("varargs") // The method only reads the array.
+    @SuppressWarnings({"varargs", "ReferenceEquality"}) // The method only reads the array.
     public final Fault partition(Set<Integer>... groups) {
         List<Set<Integer>> all = complete(List.of(groups));
         List<int[]> cuts = new ArrayList<>();

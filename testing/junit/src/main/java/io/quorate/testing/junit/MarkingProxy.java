@@ -19,6 +19,7 @@ record MarkingProxy(Quorate client, Class<?> type, Object target) implements Inv
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public @Nullable Object invoke(Object proxy, Method method, @Nullable Object @Nullable [] arguments)
             throws Throwable {
         String name = method.getName();

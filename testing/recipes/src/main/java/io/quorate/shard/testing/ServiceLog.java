@@ -111,6 +111,7 @@ public final class ServiceLog {
         endedAtOnce = instance;
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void begin(Service service) {
         int index = service.shard.index();
         synchronized (latest) {

@@ -42,16 +42,11 @@ public abstract class CallerThreadsContract extends RecipeContract {
     private final Set<Thread> busy = ConcurrentHashMap.newKeySet();
     private final AtomicInteger sum = new AtomicInteger();
 
-    static Stream<Named<ExecutorService>> pools() throws ReflectiveOperationException {
-        Stream.Builder<Named<ExecutorService>> pools = Stream.builder();
-        pools.add(Named.of("common pool", ForkJoinPool.commonPool()));
-        pools.add(Named.of("fixed pool", Executors.newFixedThreadPool(4)));
-        if (Runtime.version().feature() >= 21) {
-            Object virtual =
-                    Executors.class.getMethod("newVirtualThreadPerTaskExecutor").invoke(null);
-            pools.add(Named.of("virtual threads", (ExecutorService) virtual));
-        }
-        return pools.build();
+    static Stream<Named<ExecutorService>> pools() {
+        return Stream.of(
+                Named.of("common pool", ForkJoinPool.commonPool()),
+                Named.of("fixed pool", Executors.newFixedThreadPool(4)),
+                Named.of("virtual threads", Executors.newVirtualThreadPerTaskExecutor()));
     }
 
     /** The common pool has 256 spare threads. */

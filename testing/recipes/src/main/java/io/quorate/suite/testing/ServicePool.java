@@ -46,6 +46,7 @@ public final class ServicePool<S extends AutoCloseable> implements BeforeEachCal
     }
 
     /** Returns the live threads that the running test, its service, or an earlier test on that service has started. */
+    @SuppressWarnings("ReferenceEquality")
     public static Stream<Thread> threadsOfThisTest() {
         ClassLoader mark = Thread.currentThread().getContextClassLoader();
         Thread[] all = new Thread[Thread.activeCount() * 2];

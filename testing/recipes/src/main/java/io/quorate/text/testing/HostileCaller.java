@@ -245,6 +245,7 @@ final class HostileCaller {
         return type.isInterface() && !type.isSealed() ? throwing(type) : made(type);
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private Object throwing(Class<?> type) {
         return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
             if (method.getDeclaringClass() == Object.class) {
@@ -274,7 +275,7 @@ final class HostileCaller {
                         Arrays.stream(type.getConstructors()))
                 .filter(member -> member instanceof Constructor || Modifier.isStatic(member.getModifiers()))
                 .filter(member -> Modifier.isPublic(member.getModifiers()))
-                .sorted(Comparator.comparing(Executable::getParameterCount)
+                .sorted(Comparator.comparingInt(Executable::getParameterCount)
                         .reversed()
                         .thenComparing(Executable::toString))
                 .map(member -> call(member, null))

@@ -58,6 +58,7 @@ final class SessionSourceTest {
     }
 
     @Test
+    @SuppressWarnings("ReferenceEquality")
     void sessionIsOpenWhenItsCallersReceiveIt() {
         ScriptedSession session = new ScriptedSession();
         sessions.current()

@@ -323,7 +323,7 @@ public final class ArchitectureRules {
         return noMethods()
                 .should()
                 .haveModifier(JavaModifier.SYNCHRONIZED)
-                .because("a monitor held across a callback deadlocks and pins a virtual thread:"
+                .because("a monitor held across a callback deadlocks:"
                         + " publish immutable state through an atomic reference, or use a private ReentrantLock");
     }
 
@@ -336,7 +336,7 @@ public final class ArchitectureRules {
                         "Object.wait or notify",
                         access -> access.getTargetOwner().isEquivalentTo(Object.class)
                                 && monitorMethods.contains(access.getName())))
-                .because("a monitor pins a virtual thread: wait on a future, a latch or a Condition");
+                .because("Quorate uses no monitors: wait on a future, a latch or a Condition");
     }
 
     /** Returns the rule that no object is written or read by the Java serialization. */

@@ -210,16 +210,18 @@ final class CommitChain {
         }
         Op op = batch.ops.get(index);
         CommitFailedException.Reason reason = failure.reason();
-        if (op instanceof Op.Create create && reason == CommitFailedException.Reason.KEY_EXISTS) {
-            batch.ops.set(index, new Op.Update(op.key(), create.value(), Op.ANY_REVISION));
-        } else if (op instanceof Op.Update update && reason == CommitFailedException.Reason.NO_SUCH_KEY) {
-            batch.ops.set(index, new Op.Create(op.key(), update.value(), Op.Lifetime.PERSISTENT));
-        } else if (op instanceof Op.Delete && reason == CommitFailedException.Reason.HAS_CHILDREN) {
-            batch.ops.set(index, new Op.Update(op.key(), null, Op.ANY_REVISION));
-        } else if (op instanceof Op.Delete) {
-            batch.ops.remove(index);
-        } else {
-            throw failure;
+        switch (op) {
+            case Op.Create create
+            when reason == CommitFailedException.Reason.KEY_EXISTS ->
+                batch.ops.set(index, new Op.Update(op.key(), create.value(), Op.ANY_REVISION));
+            case Op.Update update
+            when reason == CommitFailedException.Reason.NO_SUCH_KEY ->
+                batch.ops.set(index, new Op.Create(op.key(), update.value(), Op.Lifetime.PERSISTENT));
+            case Op.Delete _
+            when reason == CommitFailedException.Reason.HAS_CHILDREN ->
+                batch.ops.set(index, new Op.Update(op.key(), null, Op.ANY_REVISION));
+            case Op.Delete _ -> batch.ops.remove(index);
+            default -> throw failure;
         }
     }
 }

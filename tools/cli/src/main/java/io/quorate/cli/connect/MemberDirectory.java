@@ -65,27 +65,29 @@ record MemberDirectory(Path path) {
     }
 
     BackendUnavailableException explain(IOException failure) {
-        if (failure instanceof AccessDeniedException) {
-            return unavailable(mayNotRead(path.resolve(OperatorFile.NAME).toString()), null);
-        } else if (failure instanceof NoSuchFileException && !Files.exists(path.resolve("ensemble"))) {
-            return unavailable("no member has run on " + path + "; name the data directory of a running member", null);
-        } else if (failure instanceof NoSuchFileException) {
-            return unavailable(
-                    "the member of " + path + " is not running; start it, or use another member's machine."
-                            + " If it does run, it has operator.access=false, or its release lacks that port",
-                    null);
-        } else if (failure instanceof OperatorFile.CopiedException) {
-            return unavailable(
-                    "no member runs on " + path + ", which seems to be copied or restored;"
-                            + " name the data directory of a running member",
-                    null);
-        } else if (failure instanceof ConnectException) {
-            return unavailable(
-                    "the member of " + path + " is not running on this machine; start it, or use another member's"
-                            + " machine. For a member in a container, run the command in that container",
-                    null);
-        }
-        return unavailable("the member of " + path + " does not answer: " + failure.getMessage(), failure);
+        return switch (failure) {
+            case AccessDeniedException _ ->
+                unavailable(mayNotRead(path.resolve(OperatorFile.NAME).toString()), null);
+            case NoSuchFileException _
+            when !Files.exists(path.resolve("ensemble")) ->
+                unavailable("no member has run on " + path + "; name the data directory of a running member", null);
+            case NoSuchFileException _ ->
+                unavailable(
+                        "the member of " + path + " is not running; start it, or use another member's machine."
+                                + " If it does run, it has operator.access=false, or its release lacks that port",
+                        null);
+            case OperatorFile.CopiedException _ ->
+                unavailable(
+                        "no member runs on " + path + ", which seems to be copied or restored;"
+                                + " name the data directory of a running member",
+                        null);
+            case ConnectException _ ->
+                unavailable(
+                        "the member of " + path + " is not running on this machine; start it, or use another member's"
+                                + " machine. For a member in a container, run the command in that container",
+                        null);
+            default -> unavailable("the member of " + path + " does not answer: " + failure.getMessage(), failure);
+        };
     }
 
     private static String mayNotRead(String file) {

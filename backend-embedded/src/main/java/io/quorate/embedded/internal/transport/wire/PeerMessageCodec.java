@@ -117,57 +117,70 @@ final class PeerMessageCodec {
 
     /** Writes any message that is not for the leader, and returns its type. */
     private static int writeReply(BinaryOutput output, PeerMessage message) {
-        if (message instanceof PeerMessage.ReadAt at) {
-            output.number(at.id());
-            output.number(at.index());
-            return READ_AT;
-        } else if (message instanceof PeerMessage.RoundConfirmed confirmed) {
-            output.number(confirmed.id());
-            writeNumbers(output, confirmed.gone());
-            return ROUND_CONFIRMED;
-        } else if (message instanceof PeerMessage.Answered answered) {
-            output.number(answered.session());
-            output.number(answered.operation());
-            output.number(answered.index());
-            AnswerCodec.write(output, answered.result());
-            return ANSWERED;
-        } else if (message instanceof PeerMessage.ControlProposed proposed) {
-            output.number(proposed.id());
-            output.number(proposed.index());
-            return CONTROL_PROPOSED;
-        } else if (message instanceof PeerMessage.ControlAnswered answered) {
-            output.number(answered.id());
-            output.number(answered.index());
-            AnswerCodec.write(output, answered.result());
-            return CONTROL_ANSWERED;
-        } else if (message instanceof PeerMessage.Diverged diverged) {
-            output.number(diverged.index());
-            output.fixed(diverged.digest());
-            output.flag(diverged.certain());
-            return DIVERGED;
-        } else if (message instanceof PeerMessage.ChangeRefused refused) {
-            output.number(refused.id());
-            output.text(refused.reason());
-            return CHANGE_REFUSED;
-        } else if (message instanceof PeerMessage.KnownMembers known) {
-            output.number(known.index());
-            output.text(known.members().text());
-            return KNOWN_MEMBERS;
-        } else if (message instanceof PeerMessage.Report report) {
-            output.text(report.text());
-            return REPORT;
-        } else if (message instanceof PeerMessage.StateRoom room) {
-            output.number(room.member());
-            output.number(room.bytes());
-            return STATE_ROOM;
-        } else if (message instanceof PeerMessage.SnapshotEnd end) {
-            ProtocolCodec.writePoint(output, end.point());
-            output.number(end.chunks());
-            output.number(end.bytes());
-            return SNAPSHOT_END;
-        }
-        // These two have no body. A new message needs its own branch above, or it is sent as STORAGE_FULL.
-        return message instanceof PeerMessage.StandAside ? STAND_ASIDE : STORAGE_FULL;
+        return switch (message) {
+            case PeerMessage.ReadAt at -> {
+                output.number(at.id());
+                output.number(at.index());
+                yield READ_AT;
+            }
+            case PeerMessage.RoundConfirmed confirmed -> {
+                output.number(confirmed.id());
+                writeNumbers(output, confirmed.gone());
+                yield ROUND_CONFIRMED;
+            }
+            case PeerMessage.Answered answered -> {
+                output.number(answered.session());
+                output.number(answered.operation());
+                output.number(answered.index());
+                AnswerCodec.write(output, answered.result());
+                yield ANSWERED;
+            }
+            case PeerMessage.ControlProposed proposed -> {
+                output.number(proposed.id());
+                output.number(proposed.index());
+                yield CONTROL_PROPOSED;
+            }
+            case PeerMessage.ControlAnswered answered -> {
+                output.number(answered.id());
+                output.number(answered.index());
+                AnswerCodec.write(output, answered.result());
+                yield CONTROL_ANSWERED;
+            }
+            case PeerMessage.Diverged diverged -> {
+                output.number(diverged.index());
+                output.fixed(diverged.digest());
+                output.flag(diverged.certain());
+                yield DIVERGED;
+            }
+            case PeerMessage.ChangeRefused refused -> {
+                output.number(refused.id());
+                output.text(refused.reason());
+                yield CHANGE_REFUSED;
+            }
+            case PeerMessage.KnownMembers known -> {
+                output.number(known.index());
+                output.text(known.members().text());
+                yield KNOWN_MEMBERS;
+            }
+            case PeerMessage.Report report -> {
+                output.text(report.text());
+                yield REPORT;
+            }
+            case PeerMessage.StateRoom room -> {
+                output.number(room.member());
+                output.number(room.bytes());
+                yield STATE_ROOM;
+            }
+            case PeerMessage.SnapshotEnd end -> {
+                ProtocolCodec.writePoint(output, end.point());
+                output.number(end.chunks());
+                output.number(end.bytes());
+                yield SNAPSHOT_END;
+            }
+            case PeerMessage.StandAside _ -> STAND_ASIDE;
+            case PeerMessage.StorageFull _ -> STORAGE_FULL;
+            default -> throw new IllegalArgumentException("not a reply: " + message);
+        };
     }
 
     private static void writeNumbers(BinaryOutput output, List<Long> numbers) {

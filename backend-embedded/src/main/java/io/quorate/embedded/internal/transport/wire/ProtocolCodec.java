@@ -58,31 +58,23 @@ final class ProtocolCodec {
 
     /** Writes the body of a message, and returns the type and the epoch for its frame. */
     static PeerMessageCodec.Envelope write(BinaryOutput output, Message message) {
-        if (message instanceof Message.Propose m) {
-            writePropose(output, m);
-            return new PeerMessageCodec.Envelope(PROPOSE, m.epoch());
-        } else if (message instanceof Message.Ack m) {
-            return write(output, ACK, m.epoch(), m.index());
-        } else if (message instanceof Message.Commit m) {
-            return write(output, COMMIT, m.epoch(), m.index());
-        } else if (message instanceof Message.Ping m) {
-            return write(output, PeerMessageCodec.PING, m.epoch(), m.round());
-        } else if (message instanceof Message.Pong m) {
-            return write(output, PeerMessageCodec.PONG, m.epoch(), m.round());
-        } else if (message instanceof Message.Diff m) {
-            return write(output, DIFF, m.epoch(), m.index());
-        } else if (message instanceof Message.Truncate m) {
-            return write(output, TRUNCATE, m.epoch(), m.index());
-        } else if (message instanceof Message.UpToDate m) {
-            return write(output, UP_TO_DATE, m.epoch(), m.commitIndex());
-        } else if (message instanceof Message.HandOver m) {
-            return write(output, HAND_OVER, m.epoch(), m.successor());
-        } else if (message instanceof Message.Admit m) {
-            return new PeerMessageCodec.Envelope(ADMIT, m.epoch());
-        } else if (message instanceof Message.Admitted m) {
-            return new PeerMessageCodec.Envelope(ADMITTED, m.epoch());
-        }
-        return writeConnecting(output, message);
+        return switch (message) {
+            case Message.Propose m -> {
+                writePropose(output, m);
+                yield new PeerMessageCodec.Envelope(PROPOSE, m.epoch());
+            }
+            case Message.Ack m -> write(output, ACK, m.epoch(), m.index());
+            case Message.Commit m -> write(output, COMMIT, m.epoch(), m.index());
+            case Message.Ping m -> write(output, PeerMessageCodec.PING, m.epoch(), m.round());
+            case Message.Pong m -> write(output, PeerMessageCodec.PONG, m.epoch(), m.round());
+            case Message.Diff m -> write(output, DIFF, m.epoch(), m.index());
+            case Message.Truncate m -> write(output, TRUNCATE, m.epoch(), m.index());
+            case Message.UpToDate m -> write(output, UP_TO_DATE, m.epoch(), m.commitIndex());
+            case Message.HandOver m -> write(output, HAND_OVER, m.epoch(), m.successor());
+            case Message.Admit m -> new PeerMessageCodec.Envelope(ADMIT, m.epoch());
+            case Message.Admitted m -> new PeerMessageCodec.Envelope(ADMITTED, m.epoch());
+            default -> writeConnecting(output, message);
+        };
     }
 
     private static PeerMessageCodec.Envelope write(BinaryOutput output, int type, long epoch, long number) {
@@ -256,6 +248,7 @@ final class ProtocolCodec {
      * Splits a proposal into parts of approximately the given size. So a follower that needs many records regularly
      * hears from its leader, and neither end has all of them in one message.
      */
+    @SuppressWarnings("MixedMutabilityReturnType")
     static List<Message.Propose> split(Message.Propose proposal, long bytes) {
         List<LogRecord> all = proposal.records();
         if (PeerMessage.weight(all) <= bytes) {

@@ -36,18 +36,18 @@ public final class AnswerCodec {
 
     /** Writes a result. */
     public static void write(BinaryOutput output, Result result) {
-        if (result instanceof Result.SessionGone) {
-            output.octet(SESSION_GONE);
-        } else if (result instanceof Result.OutOfOrder outOfOrder) {
-            output.octet(OUT_OF_ORDER);
-            output.number(outOfOrder.expected());
-        } else if (result instanceof Result.Forgotten) {
-            output.octet(FORGOTTEN);
-        } else if (result instanceof Result.Moved) {
-            output.octet(MOVED);
-        } else {
-            output.octet(KNOWN);
-            writeResult(output, result);
+        switch (result) {
+            case Result.SessionGone _ -> output.octet(SESSION_GONE);
+            case Result.OutOfOrder outOfOrder -> {
+                output.octet(OUT_OF_ORDER);
+                output.number(outOfOrder.expected());
+            }
+            case Result.Forgotten _ -> output.octet(FORGOTTEN);
+            case Result.Moved _ -> output.octet(MOVED);
+            default -> {
+                output.octet(KNOWN);
+                writeResult(output, result);
+            }
         }
     }
 
@@ -67,27 +67,30 @@ public final class AnswerCodec {
     // ---- results that are part of the replicated state
 
     public static void writeResult(BinaryOutput output, Result result) {
-        if (result instanceof Result.Done) {
-            output.octet(DONE);
-        } else if (result instanceof Result.Created created) {
-            output.octet(CREATED);
-            output.number(created.paths().size());
-            created.paths().forEach(output::text);
-        } else if (result instanceof Result.Dequeued dequeued) {
-            output.octet(DEQUEUED);
-            output.flag(dequeued.existed());
-        } else if (result instanceof Result.Failed failed) {
-            output.octet(FAILED);
-            output.octet(failed.reason().number());
-            output.number(failed.position());
-        } else if (result instanceof Result.LimitExceeded exceeded) {
-            output.octet(LIMIT_EXCEEDED);
-            output.octet(exceeded.limit().number());
-            output.number(exceeded.position());
-            output.number(exceeded.bound());
-            output.number(exceeded.actual());
-        } else {
-            throw new IllegalArgumentException("not part of the state: " + result);
+        switch (result) {
+            case Result.Done _ -> output.octet(DONE);
+            case Result.Created created -> {
+                output.octet(CREATED);
+                output.number(created.paths().size());
+                created.paths().forEach(output::text);
+            }
+            case Result.Dequeued dequeued -> {
+                output.octet(DEQUEUED);
+                output.flag(dequeued.existed());
+            }
+            case Result.Failed failed -> {
+                output.octet(FAILED);
+                output.octet(failed.reason().number());
+                output.number(failed.position());
+            }
+            case Result.LimitExceeded exceeded -> {
+                output.octet(LIMIT_EXCEEDED);
+                output.octet(exceeded.limit().number());
+                output.number(exceeded.position());
+                output.number(exceeded.bound());
+                output.number(exceeded.actual());
+            }
+            default -> throw new IllegalArgumentException("not part of the state: " + result);
         }
     }
 

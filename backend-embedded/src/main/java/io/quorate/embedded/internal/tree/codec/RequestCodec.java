@@ -58,54 +58,61 @@ public final class RequestCodec {
 
     /** Writes a request. */
     public static void write(BinaryOutput output, Request request) {
-        if (request instanceof Request.Operation operation) {
-            writeOperation(output, operation);
-        } else if (request instanceof Request.OpenSession open) {
-            output.octet(OPEN_SESSION);
-            output.raw(open.password());
-            output.number(open.timeoutMillis());
-            output.text(open.ownerName());
-        } else if (request instanceof Request.CloseSession close) {
-            output.octet(CLOSE_SESSION);
-            output.number(close.session());
-            output.flag(close.expired());
-        } else if (request instanceof Request.Reap reap) {
-            output.octet(REAP);
-            output.number(reap.paths().size());
-            reap.paths().forEach(output::text);
-        } else if (request instanceof Request.Claim claim) {
-            output.octet(CLAIM);
-            output.number(claim.session());
-            output.fixed(claim.connection());
-        } else if (request instanceof Request.Batch batch) {
-            output.octet(BATCH);
-            output.number(batch.session());
-            output.fixed(batch.connection());
-            output.number(batch.client().size());
-            batch.client().forEach(identity -> AccessListCodec.write(output, identity));
-            output.number(batch.ops().size());
-            batch.ops().forEach(op -> writeTreeOp(output, op));
-        } else {
-            throw new IllegalArgumentException("members never send " + request);
+        switch (request) {
+            case Request.Operation operation -> writeOperation(output, operation);
+            case Request.OpenSession open -> {
+                output.octet(OPEN_SESSION);
+                output.raw(open.password());
+                output.number(open.timeoutMillis());
+                output.text(open.ownerName());
+            }
+            case Request.CloseSession close -> {
+                output.octet(CLOSE_SESSION);
+                output.number(close.session());
+                output.flag(close.expired());
+            }
+            case Request.Reap reap -> {
+                output.octet(REAP);
+                output.number(reap.paths().size());
+                reap.paths().forEach(output::text);
+            }
+            case Request.Claim claim -> {
+                output.octet(CLAIM);
+                output.number(claim.session());
+                output.fixed(claim.connection());
+            }
+            case Request.Batch batch -> {
+                output.octet(BATCH);
+                output.number(batch.session());
+                output.fixed(batch.connection());
+                output.number(batch.client().size());
+                batch.client().forEach(identity -> AccessListCodec.write(output, identity));
+                output.number(batch.ops().size());
+                batch.ops().forEach(op -> writeTreeOp(output, op));
+            }
+            default -> throw new IllegalArgumentException("members never send " + request);
         }
     }
 
     private static void writeOperation(BinaryOutput output, Request.Operation operation) {
-        if (operation instanceof Request.Write write) {
-            begin(output, WRITE, write);
-            writeCommit(output, write.commit());
-        } else if (operation instanceof Request.Enqueue enqueue) {
-            begin(output, ENQUEUE, enqueue);
-            output.number(enqueue.queues().size());
-            enqueue.queues().forEach(queue -> output.text(queue.toString()));
-            output.text(enqueue.label());
-            output.text(enqueue.id());
-            output.data(NodeChange.dataOf(enqueue.value()));
-        } else if (operation instanceof Request.Dequeue dequeue) {
-            begin(output, DEQUEUE, dequeue);
-            output.text(dequeue.ticket().toString());
-        } else {
-            throw new IllegalArgumentException("members never send " + operation);
+        switch (operation) {
+            case Request.Write write -> {
+                begin(output, WRITE, write);
+                writeCommit(output, write.commit());
+            }
+            case Request.Enqueue enqueue -> {
+                begin(output, ENQUEUE, enqueue);
+                output.number(enqueue.queues().size());
+                enqueue.queues().forEach(queue -> output.text(queue.toString()));
+                output.text(enqueue.label());
+                output.text(enqueue.id());
+                output.data(NodeChange.dataOf(enqueue.value()));
+            }
+            case Request.Dequeue dequeue -> {
+                begin(output, DEQUEUE, dequeue);
+                output.text(dequeue.ticket().toString());
+            }
+            default -> throw new IllegalArgumentException("members never send " + operation);
         }
     }
 
@@ -124,16 +131,17 @@ public final class RequestCodec {
     }
 
     private static void writeGuard(BinaryOutput output, Guard guard) {
-        if (guard instanceof Guard.Exists exists) {
-            begin(output, GUARD_EXISTS, exists.key());
-        } else if (guard instanceof Guard.Unchanged unchanged) {
-            begin(output, GUARD_UNCHANGED, unchanged.key());
-            output.signed(unchanged.modRevision());
-        } else if (guard instanceof Guard.HeldBy held) {
-            begin(output, GUARD_HELD_BY, held.key());
-            output.signed(held.revision());
-        } else {
-            throw new IllegalArgumentException("a commit splits this guard into simple ones: " + guard);
+        switch (guard) {
+            case Guard.Exists exists -> begin(output, GUARD_EXISTS, exists.key());
+            case Guard.Unchanged unchanged -> {
+                begin(output, GUARD_UNCHANGED, unchanged.key());
+                output.signed(unchanged.modRevision());
+            }
+            case Guard.HeldBy held -> {
+                begin(output, GUARD_HELD_BY, held.key());
+                output.signed(held.revision());
+            }
+            default -> throw new IllegalArgumentException("a commit splits this guard into simple ones: " + guard);
         }
     }
 

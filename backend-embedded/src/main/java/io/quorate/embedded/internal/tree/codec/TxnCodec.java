@@ -69,23 +69,25 @@ public final class TxnCodec {
 
     private void write(Txn txn) {
         output.octet(VERSION);
-        if (txn instanceof Txn.Write write) {
-            writeWrite(write);
-        } else if (txn instanceof Txn.OpenSession open) {
-            output.octet(OPEN_SESSION);
-            writeOpenSession(output, open);
-        } else if (txn instanceof Txn.CloseSession close) {
-            output.octet(CLOSE_SESSION);
-            output.number(close.session());
-            output.flag(close.expired());
-            output.signed(close.timeMillis());
-            writePaths(close.changes());
-        } else if (txn instanceof Txn.Reap reap) {
-            output.octet(REAP);
-            output.signed(reap.timeMillis());
-            writePaths(reap.changes());
-        } else {
-            output.octet(NO_OP);
+        switch (txn) {
+            case Txn.Write write -> writeWrite(write);
+            case Txn.OpenSession open -> {
+                output.octet(OPEN_SESSION);
+                writeOpenSession(output, open);
+            }
+            case Txn.CloseSession close -> {
+                output.octet(CLOSE_SESSION);
+                output.number(close.session());
+                output.flag(close.expired());
+                output.signed(close.timeMillis());
+                writePaths(close.changes());
+            }
+            case Txn.Reap reap -> {
+                output.octet(REAP);
+                output.signed(reap.timeMillis());
+                writePaths(reap.changes());
+            }
+            default -> output.octet(NO_OP);
         }
     }
 
@@ -104,30 +106,35 @@ public final class TxnCodec {
     }
 
     private void writeChange(NodeChange change) {
-        if (change instanceof NodeChange.Created created) {
-            output.octet(CREATED
-                    | (created.sequential() ? SEQUENTIAL : 0)
-                    | (created.access().isOpen() ? 0 : RESTRICTED)
-                    | (created.kind().number() << KIND_SHIFT));
-            output.text(created.path());
-            output.data(created.data());
-            if (created.kind() == NodeKind.TTL) {
-                output.number(created.ttlMillis());
+        switch (change) {
+            case NodeChange.Created created -> {
+                output.octet(CREATED
+                        | (created.sequential() ? SEQUENTIAL : 0)
+                        | (created.access().isOpen() ? 0 : RESTRICTED)
+                        | (created.kind().number() << KIND_SHIFT));
+                output.text(created.path());
+                output.data(created.data());
+                if (created.kind() == NodeKind.TTL) {
+                    output.number(created.ttlMillis());
+                }
+                if (!created.access().isOpen()) {
+                    AccessListCodec.write(output, created.access());
+                }
             }
-            if (!created.access().isOpen()) {
-                AccessListCodec.write(output, created.access());
+            case NodeChange.Updated updated -> {
+                output.octet(UPDATED);
+                output.text(updated.path());
+                output.data(updated.data());
             }
-        } else if (change instanceof NodeChange.Updated updated) {
-            output.octet(UPDATED);
-            output.text(updated.path());
-            output.data(updated.data());
-        } else if (change instanceof NodeChange.Permitted permitted) {
-            output.octet(PERMITTED);
-            output.text(permitted.path());
-            AccessListCodec.write(output, permitted.access());
-        } else {
-            output.octet(DELETED);
-            output.text(change.path());
+            case NodeChange.Permitted permitted -> {
+                output.octet(PERMITTED);
+                output.text(permitted.path());
+                AccessListCodec.write(output, permitted.access());
+            }
+            default -> {
+                output.octet(DELETED);
+                output.text(change.path());
+            }
         }
     }
 

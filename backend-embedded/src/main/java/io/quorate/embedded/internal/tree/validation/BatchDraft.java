@@ -44,20 +44,24 @@ record BatchDraft(Draft draft, List<AccessList.Identity> client, StatedRevisions
         }
         String path = op.path();
         PendingNode node = draft.pending.node(path);
-        if (op instanceof TreeOp.Update update) {
-            Result failure = check(position, node, AccessList.WRITE, node, update.version());
-            // If this update states the expected revisions, extractFrom keeps them for the later checks, and returns
-            // the update with an empty value.
-            NodeChange.Updated change = new NodeChange.Updated(path, NodeChange.dataOf(update.value()));
-            return failure != null ? failure : draft.update(position, revisions.extractFrom(change), Op.ANY_REVISION);
-        } else if (op instanceof TreeOp.Delete delete) {
-            PendingNode parent = draft.pending.node(Paths.parent(path));
-            Result failure = check(position, parent, AccessList.DELETE, node, delete.version());
-            return failure != null ? failure : draft.delete(position, path, Op.ANY_REVISION);
-        } else if (op instanceof TreeOp.Permit permit) {
-            return permit(position, permit, node);
-        }
-        return check(position, node, AccessList.READ, node, ((TreeOp.Check) op).version());
+        return switch (op) {
+            case TreeOp.Update update -> {
+                Result failure = check(position, node, AccessList.WRITE, node, update.version());
+                // If this update states the expected revisions, extractFrom keeps them for the later checks, and
+                // returns the update with an empty value.
+                NodeChange.Updated change = new NodeChange.Updated(path, NodeChange.dataOf(update.value()));
+                yield failure != null
+                        ? failure
+                        : draft.update(position, revisions.extractFrom(change), Op.ANY_REVISION);
+            }
+            case TreeOp.Delete delete -> {
+                PendingNode parent = draft.pending.node(Paths.parent(path));
+                Result failure = check(position, parent, AccessList.DELETE, node, delete.version());
+                yield failure != null ? failure : draft.delete(position, path, Op.ANY_REVISION);
+            }
+            case TreeOp.Permit permit -> permit(position, permit, node);
+            default -> check(position, node, AccessList.READ, node, ((TreeOp.Check) op).version());
+        };
     }
 
     private @Nullable Result create(int position, TreeOp.Create create) {

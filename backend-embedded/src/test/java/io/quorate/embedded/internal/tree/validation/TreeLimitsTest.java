@@ -34,6 +34,7 @@ class TreeLimitsTest {
     }
 
     @Test
+    @SuppressWarnings("ReferenceEquality")
     void bytesOfAllEntriesAreLimitedUntilADeletionFreesSome() {
         Fixture small = new Fixture(limits(100, BYTES));
         long session = small.open();

@@ -79,6 +79,7 @@ class ValidatorTest {
 
     /** In ZOOKEEPER-4306, the transaction that closes the session was larger than the members could read. */
     @Test
+    @SuppressWarnings("ReferenceEquality")
     void endOfASessionAlwaysFitsATransaction() {
         Fixture leader = new Fixture();
         long session = leader.open();

@@ -160,14 +160,15 @@ final class GeneratedShapes {
         shape.keys().add(List.of(shape.prefix() + "name", "a", "b"));
         // Lombok's @RequiredArgsConstructor.
         boolean hasConstructor = trait != Trait.SCOPED && random.nextInt(3) == 0;
-        String constructor = "private final Environment other; public %s(Environment other) { this.other = other; }";
+        String constructor =
+                "private final Environment other; public %s(Environment other) { this.other = other; }".formatted(name);
         write(
                 "shop",
                 name,
                 "public class %1$s extends %1$sBase { %2$s %3$s %4$s }"
                         .formatted(
                                 name,
-                                hasConstructor ? constructor.formatted(name) : "",
+                                hasConstructor ? constructor : "",
                                 trait.code,
                                 level(shape, name, module, shape.prefix(), parts - 2)));
         return "@Bean %s @ConfigurationProperties(\"shop.%s\") %s %2$s(Environment other) { return new %3$s(%s); }\n"

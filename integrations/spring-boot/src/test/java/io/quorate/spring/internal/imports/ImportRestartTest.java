@@ -447,6 +447,7 @@ final class ImportRestartTest extends ImportFixture {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void recordTouches(ConfigurableApplicationContext shop) {
         shop.getBeanFactory().addBeanPostProcessor(new DestructionAwareBeanPostProcessor() {
             @Override
@@ -458,7 +459,7 @@ final class ImportRestartTest extends ImportFixture {
                 return bean;
             }
 
-            /** The name that Spring passes here may be that of the class. */
+            // The name that Spring passes here may be that of the class.
             @Override
             public void postProcessBeforeDestruction(Object bean, String any) {
                 Stream.of(shop.getBeanFactory().getSingletonNames())

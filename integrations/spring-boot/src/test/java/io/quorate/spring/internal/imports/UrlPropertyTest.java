@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.config.ConfigUpdate;
 import java.net.InetAddress;
 import java.net.MalformedURLException;
+import java.net.URI;
 import java.net.URL;
 import java.net.URLConnection;
 import java.net.URLStreamHandler;
@@ -32,7 +33,7 @@ final class UrlPropertyTest extends ImportFixture {
         @Override
         public URL convert(String host) {
             try {
-                return new URL("http", host, 80, "/", this);
+                return URL.of(URI.create("http://" + host + ":80/"), this);
             } catch (MalformedURLException e) {
                 throw new IllegalArgumentException(e);
             }

@@ -42,8 +42,8 @@ import org.springframework.transaction.annotation.Transactional;
 
 /**
  * The session ends while a task waits inside a transaction on PostgreSQL. Spring must not commit after the
- * {@code InterruptedException}, and the task must still stop. From JDK 21, this also runs on virtual threads, where an
- * interrupt before the rollback would close the connection.
+ * {@code InterruptedException}, and the task must still stop. This also runs on virtual threads, where an interrupt
+ * before the rollback would close the connection.
  */
 @Full
 @NeedsPostgres
@@ -122,7 +122,7 @@ final class InterruptedTransactionsTest {
             for (Call call : Call.values()) {
                 cells.add(Arguments.of(task, call, false));
                 // The client chooses the thread of a job.
-                if (task != Task.CLUSTER_SCHEDULED && Runtime.version().feature() >= 21) {
+                if (task != Task.CLUSTER_SCHEDULED) {
                     cells.add(Arguments.of(task, call, true));
                 }
             }
