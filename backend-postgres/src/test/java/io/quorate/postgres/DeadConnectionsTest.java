@@ -112,7 +112,7 @@ final class DeadConnectionsTest extends ServerTest {
     void agroalWithoutASorterDoesNotLendAnAbortedConnection() throws Exception {
         DataSource pool = own(AgroalDataSource.from(new AgroalDataSourceConfigurationSupplier()
                 .connectionPoolConfiguration(each ->
-                        each.maxSize(2).connectionFactoryConfiguration(factory -> factory.jdbcUrl(server.jdbcUrl())))));
+                        each.maxSize(1).connectionFactoryConfiguration(factory -> factory.jdbcUrl(server.jdbcUrl())))));
 
         take(connections(pool, DEFAULTS)).abort();
 
