@@ -110,7 +110,8 @@ final class LibrariesTest {
                 return Stream.of(owner.getDeclaredConstructors())
                         .anyMatch(made -> type.parameterList().equals(List.of(made.getParameterTypes())));
             }
-            return Stream.of(owner.getMethods())
+            // An interface has the methods of Object too, but does not list them.
+            return Stream.concat(Stream.of(owner.getMethods()), Stream.of(Object.class.getMethods()))
                     .anyMatch(method -> method.getName().equals(parts[1])
                             && type.equals(MethodType.methodType(method.getReturnType(), method.getParameterTypes())));
         } catch (ReflectiveOperationException | TypeNotPresentException e) {
