@@ -7,7 +7,6 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /** Reads the certificates of a PEM file, which may also contain a private key. */
 public final class PemCertificates {
@@ -29,7 +28,7 @@ public final class PemCertificates {
     public static List<X509Certificate> parse(byte[] file) throws CertificateException {
         String text = PlainText.of(file);
         // The JDK also reads DER, which is binary.
-        byte[] input = text.contains("-----BEGIN ") ? withoutKeys(text).getBytes(StandardCharsets.UTF_8) : file;
+        byte[] input = text.contains("-----BEGIN ") ? blocks(text).getBytes(StandardCharsets.UTF_8) : file;
         try {
             return CertificateFactory.getInstance("X.509")
                     .generateCertificates(new ByteArrayInputStream(input))
@@ -41,14 +40,25 @@ public final class PemCertificates {
         }
     }
 
-    /** Also cleans each line, because files that were joined have a byte order mark in the middle. */
-    private static String withoutKeys(String text) {
-        return KEY.matcher(text)
-                .replaceAll("\n")
-                .lines()
-                .map(line -> PlainText.withoutMark(line.strip()))
-                .filter(line -> !line.isEmpty())
-                .map(line -> line + "\n")
-                .collect(Collectors.joining());
+    /**
+     * Returns the blocks that are no keys, without the text around them. The JDK would take a commented line for the
+     * beginning of a block, and would ignore a last block that is cut off.
+     */
+    private static String blocks(String text) throws CertificateException {
+        StringBuilder blocks = new StringBuilder();
+        boolean isInBlock = false;
+        for (String raw : KEY.matcher(text).replaceAll("\n").lines().toList()) {
+            // Files that were joined have a byte order mark in the middle.
+            String line = PlainText.withoutMark(raw.strip());
+            isInBlock |= line.startsWith("-----BEGIN ");
+            if (isInBlock && !line.isEmpty()) {
+                blocks.append(line).append('\n');
+                isInBlock = !(line.startsWith("-----END ") && line.endsWith("-----"));
+            }
+        }
+        if (isInBlock) {
+            throw new CertificateException("the last certificate has no complete END line");
+        }
+        return blocks.toString();
     }
 }
