@@ -113,7 +113,9 @@ public final class MySqlServer implements AutoCloseable {
     }
 
     private String jdbcUrl(String database, String user) {
-        return "jdbc:" + product.scheme + "://127.0.0.1:" + port + "/" + database + "?user=" + user;
+        // MariaDB's driver asks for TLS by default, and that server has no certificate.
+        String tls = product.scheme.equals("mariadb") ? "&sslMode=disable" : "";
+        return "jdbc:" + product.scheme + "://127.0.0.1:" + port + "/" + database + "?user=" + user + tls;
     }
 
     /** Runs statements as root in the database {@code shop}. */
