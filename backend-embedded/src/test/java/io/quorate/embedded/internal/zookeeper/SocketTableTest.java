@@ -3,6 +3,7 @@ package io.quorate.embedded.internal.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.embedded.internal.zookeeper.SocketTable.Connection;
+import io.quorate.support.Gate;
 import java.io.IOException;
 import java.io.Writer;
 import java.net.InetAddress;
@@ -96,6 +97,7 @@ final class SocketTableTest {
      * The first reading comes from a named pipe, which is replaced by the later table once the reader has opened it.
      */
     @Test
+    @Gate
     @EnabledOnOs(OS.LINUX)
     void socketThatIsClosedDuringAReadingDoesNotPassForRoot() throws Exception {
         Path tcp = process.resolve("net/tcp");
