@@ -53,7 +53,7 @@ public final class PemCertificates {
             isInBlock |= line.startsWith("-----BEGIN ");
             if (isInBlock && !line.isEmpty()) {
                 blocks.append(line).append('\n');
-                isInBlock = !(line.startsWith("-----END ") && line.endsWith("-----"));
+                isInBlock = !(line.contains("-----END ") && line.endsWith("-----"));
             }
         }
         if (isInBlock) {

@@ -8,6 +8,7 @@ import io.quorate.cli.config.ConfigFormat;
 import io.quorate.cli.connect.Invocation;
 import io.quorate.cli.output.ExitStatus;
 import io.quorate.cli.output.Output;
+import io.quorate.cli.output.TerminalCharset;
 import io.quorate.cli.output.Times;
 import io.quorate.cli.process.LeadCommand;
 import io.quorate.cli.process.LockCommand;
@@ -34,6 +35,7 @@ import io.quorate.cli.transfer.RecoverCommand;
 import io.quorate.cli.transfer.RestoreCommand;
 import io.quorate.recipe.AuditedAction;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
 import java.time.Duration;
@@ -98,6 +100,8 @@ public final class QuorateCommand extends Invocation {
         // The default is 380 KB for each request. The JDK reads this limit once, when it creates its first HTTP server.
         System.getProperties().putIfAbsent("sun.net.httpserver.maxReqHeaderSize", "16384");
         CommandLine line = commandLine(Quorate.Builder::open);
+        line.setOut(new PrintWriter(System.out, true, TerminalCharset.of("stdout")));
+        line.setErr(new PrintWriter(System.err, true, TerminalCharset.of("stderr")));
         line.setExecutionStrategy(parsed -> {
             refuseUndecodable(parsed);
             configureLog(parsed);

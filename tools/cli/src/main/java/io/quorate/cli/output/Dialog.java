@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
-import java.nio.charset.Charset;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -31,7 +30,7 @@ public final class Dialog {
     private boolean yes;
 
     private final BufferedReader answers =
-            new BufferedReader(new InputStreamReader(System.in, Charset.defaultCharset()));
+            new BufferedReader(new InputStreamReader(System.in, TerminalCharset.of("stdin")));
     private Progress.@Nullable Phase lastPhase;
     private long lastReport;
 
