@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 
@@ -35,14 +36,16 @@ final class MemoryFixture extends RealTimeFixture {
 
     private static final class FaultyConnection implements StoreConnection {
         private final StoreConnection real;
+        private final Duration networkTimeout;
         private final Runnable onNews;
         private final AtomicBoolean losesRequest = new AtomicBoolean();
         private final AtomicBoolean losesReply = new AtomicBoolean();
         private volatile CompletableFuture<Boolean> hangIsOver = CompletableFuture.completedFuture(true);
         private volatile boolean isCut;
 
-        FaultyConnection(StoreConnection real, Runnable onNews) {
+        FaultyConnection(StoreConnection real, Duration networkTimeout, Runnable onNews) {
             this.real = real;
+            this.networkTimeout = networkTimeout;
             this.onNews = onNews;
         }
 
@@ -61,8 +64,11 @@ final class MemoryFixture extends RealTimeFixture {
         }
 
         private void pass(boolean isLost) {
-            hangIsOver.join();
-            if (isCut || isLost) {
+            boolean answers = hangIsOver
+                    .copy()
+                    .completeOnTimeout(false, networkTimeout.toNanos(), TimeUnit.NANOSECONDS)
+                    .join();
+            if (!answers || isCut || isLost) {
                 throw new BackendUnavailableException("the connection is broken", null);
             }
         }
@@ -90,7 +96,10 @@ final class MemoryFixture extends RealTimeFixture {
         Backend made = new MemoryBackend(store) {
             @Override
             protected StoreConnection connect(SessionOptions options, Runnable onNews) {
-                FaultyConnection connection = new FaultyConnection(super.connect(options, onNews), onNews);
+                // As StoreConnection asks of a real store, a call gives up after half of the session timeout.
+                Duration networkTimeout = options.timeout().dividedBy(2);
+                FaultyConnection connection =
+                        new FaultyConnection(super.connect(options, onNews), networkTimeout, onNews);
                 connections.put(connection.id(), connection);
                 return connection;
             }
