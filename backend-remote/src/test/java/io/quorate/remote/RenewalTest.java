@@ -161,21 +161,21 @@ class RenewalTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void firstProofCountsFromTheRequest(boolean deferSetup) {
-        AtomicLong sent = new AtomicLong();
-        proxy.observeRequests(request -> {
-            // With the setup, the request for the slot alone fails. The proxy may see it after the next one was sent.
-            if (request.isRequestFor(Operation.MULTI)
-                    && (deferSetup || request.paths().size() > 1)
-                    && request.paths().stream().anyMatch(path -> path.startsWith(namespace + "/quorate/sessions/"))) {
-                sent.set(clock.getAndAdd(STEP));
-            }
-        });
+        long sent = clock.get();
+        // With the setup, the request for the slot alone fails. The proxy may see it after the next one was sent.
+        // Without the setup, the first renewal repeats that request at once, so only the first match counts.
+        delayNext(
+                request -> request.isRequestFor(Operation.MULTI)
+                        && (deferSetup || request.paths().size() > 1)
+                        && request.paths().stream().anyMatch(path -> path.startsWith(namespace + "/quorate/sessions/")),
+                STEP);
         // The callback must be in place first. It then runs on the event loop, before a renewal replaces the proof.
         proxy.hang();
-        CompletableFuture<Long> proof = open(deferSetup).thenApply(session -> session.provenUntilNanos() - sent.get());
+        CompletableFuture<Long> proof = open(deferSetup).thenApply(session -> session.provenUntilNanos() - sent);
         proxy.resume();
 
         assertThat(await(proof)).isEqualTo(PROOF);
+        assertThat(clock.get() - sent).as("the time of the round trip").isEqualTo(STEP);
     }
 
     @Test
