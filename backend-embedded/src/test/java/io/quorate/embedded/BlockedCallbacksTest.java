@@ -18,6 +18,7 @@ import io.quorate.lease.LockLease;
 import io.quorate.recipe.RecipeState;
 import io.quorate.recipes.testing.CallbackMethods;
 import io.quorate.recipes.testing.ReachableObjects;
+import io.quorate.spi.EventLoop;
 import io.quorate.support.Gate;
 import io.quorate.testing.AlteredBackend;
 import java.time.Duration;
@@ -156,13 +157,18 @@ final class BlockedCallbacksTest {
 
     /**
      * Counts the lambdas of recipes, which include their waiting tasks. The client's events and the history of a
-     * configuration have their own limits.
+     * configuration have their own limits. Counts on the event loop, because the count misses a timer that is replaced
+     * meanwhile.
      */
     private Map<String, Integer> tasks() {
+        EventLoop loop = client.context().session().join().eventLoop();
         Map<String, Integer> counts = Awaitility.await()
                 .atMost(TIMEOUT)
-                .ignoreException(ConcurrentModificationException.class)
-                .until(() -> ReachableObjects.count(client, Set.of()), any -> true);
+                .ignoreExceptionsMatching(e -> e.getCause() instanceof ConcurrentModificationException)
+                .until(
+                        () -> CompletableFuture.supplyAsync(() -> ReachableObjects.count(client, Set.of()), loop)
+                                .join(),
+                        any -> true);
         counts.keySet()
                 .removeIf(type ->
                         !type.contains("Lambda") || type.matches(".*\\.(embedded|client.Events|RevisionLoader).*"));
