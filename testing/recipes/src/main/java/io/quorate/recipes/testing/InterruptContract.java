@@ -52,7 +52,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  *
  * <p>The Spring starter has a table of its own for the annotations.
  */
-@Execution(value = ExecutionMode.SAME_THREAD, reason = "One table has about 1,000 threads")
 public abstract class InterruptContract extends RecipeContract {
 
     /** So long that no lease ends by accident while a busy machine starts the batches. */
@@ -116,6 +115,8 @@ public abstract class InterruptContract extends RecipeContract {
         threads.shutdown();
     }
 
+    // On the class, this annotation would lose against that of a fixture's interface.
+    @Execution(value = ExecutionMode.SAME_THREAD, reason = "One table has about 1,000 threads")
     @ParameterizedTest
     @EnumSource
     void batchStopsWhateverItCalls(End end) throws IOException {
