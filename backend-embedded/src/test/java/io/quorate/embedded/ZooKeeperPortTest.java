@@ -6,6 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Key;
+import io.quorate.embedded.internal.zookeeper.PausingEnsemble;
+import io.quorate.embedded.internal.zookeeper.PortServer;
+import io.quorate.embedded.internal.zookeeper.PortSettings;
+import io.quorate.embedded.internal.zookeeper.ServedEnsemble;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import java.io.DataInputStream;
@@ -18,6 +22,8 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -340,12 +346,27 @@ final class ZooKeeperPortTest {
                 .write(ByteBuffer.allocate(12).putInt(8).putInt(-2).putInt(11).array());
     }
 
+    @Test
+    void pipelinedReadDoesNotShowALaterWrite() throws Exception {
+        assertPipelinedReadsShowNoLaterWrite(port.connectString());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void pausesOfTheProcessDoNotCloseAClientThatPipelines(long seed) throws Exception {
+        port.close();
+        Random random = new Random(seed);
+        ServedEnsemble pausing = PausingEnsemble.of(ensemble.host(), () -> random.nextInt(20) == 0);
+        try (PortServer server = PortServer.open(pausing, PortSettings.DEFAULT, List.of(0), new Random(seed))) {
+            assertPipelinedReadsShowNoLaterWrite(ZooKeeperPort.connectString(server.addresses()));
+        }
+    }
+
     /**
      * The replies are far larger than the allowance of a connection, so most reads wait while later writes have
      * arrived.
      */
-    @Test
-    void pipelinedReadDoesNotShowALaterWrite() throws Exception {
+    private void assertPipelinedReadsShowNoLaterWrite(String connectString) throws Exception {
         createLargeNode();
         int pairs = 60;
         ByteBuffer requests = ByteBuffer.allocate(20_000);
@@ -360,10 +381,10 @@ final class ZooKeeperPortTest {
             requests.put(request(2, GET_DATA, dataOf(i % 2 == 0 ? "/large" : "/")));
             requests.put(request(3, EXISTS, dataOf("/")));
         }
-        try (Socket socket = connect()) {
+        try (Socket socket = connect(connectString)) {
             assertThat(handshake(socket, 0, 0, new byte[16], false)).hasSize(36);
             socket.getOutputStream().write(requests.array(), 0, requests.position());
-            assertThat(answerTo("ruok")).isEqualTo("imok");
+            assertThat(answerTo(connectString, "ruok")).isEqualTo("imok");
             DataInputStream input = new DataInputStream(socket.getInputStream());
             for (int version = 1; version <= pairs; version++) {
                 input.skipNBytes(input.readInt());

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /**
  * Shares the time of the ensemble's loop, which also runs the members, among the connections of the ZooKeeper port. It
@@ -20,8 +21,17 @@ final class RequestScheduler {
 
     private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
-    /** The time of one iteration from which on work that cannot wait is refused. */
+    /** The time of one iteration from which on the reads that cannot wait are counted. */
     private static final long OVER_BUDGET_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /**
+     * The cost of those reads from which on expensive ones are refused. Time alone does not show that the port is busy,
+     * because it also passes while the process is paused.
+     */
+    private static final long MAX_LATE_BYTES = 16 << 20;
+
+    /** The highest cost of a read that is never refused. */
+    static final int EXPENSIVE_BYTES = 64 << 10;
 
     /** The work of one connection. Its {@code virtualNanos} is its used time, and its {@code number} breaks ties. */
     static final class Task {
@@ -45,6 +55,8 @@ final class RequestScheduler {
     // The start time of the present iteration, which identifies it, and the time that the port has used in it.
     private long iterationNanos;
     private long usedNanos;
+    // The cost of the reads that could not wait, since this iteration has exceeded its time.
+    private long lateBytes;
     private boolean running;
     private boolean paused;
 
@@ -70,9 +82,14 @@ final class RequestScheduler {
         usedNanos += ensemble.nanos() - began;
     }
 
-    /** Returns whether this iteration has taken far longer than its slice. */
-    boolean isOverBudget() {
-        return usedNanos > OVER_BUDGET_NANOS;
+    /** Counts the {@linkplain ClientRead#cost cost} of a read that cannot be queued, and returns whether it may run. */
+    boolean admitsNow(LongSupplier cost) {
+        if (usedNanos <= OVER_BUDGET_NANOS) {
+            return true;
+        }
+        long bytes = cost.getAsLong();
+        lateBytes += bytes;
+        return bytes <= EXPENSIVE_BYTES || lateBytes <= MAX_LATE_BYTES;
     }
 
     private void enqueue(Task task) {
@@ -88,8 +105,13 @@ final class RequestScheduler {
     private void noteIteration() {
         if (iterationNanos != ensemble.iterationNanos()) {
             iterationNanos = ensemble.iterationNanos();
-            usedNanos = 0;
+            resetBudget();
         }
+    }
+
+    private void resetBudget() {
+        usedNanos = 0;
+        lateBytes = 0;
     }
 
     private void run() {
@@ -130,7 +152,7 @@ final class RequestScheduler {
 
     private void resume() {
         paused = false;
-        usedNanos = 0;
+        resetBudget();
         run();
     }
 }

@@ -41,6 +41,11 @@ final class PortServerTest {
         private final BlockingQueue<Runnable> timers = new LinkedBlockingQueue<>();
         private volatile long nanos;
 
+        /** Moves the clock, which also begins another iteration. */
+        synchronized void advance(Duration time) {
+            nanos += time.toNanos();
+        }
+
         @Override
         public long nanos() {
             return nanos;
@@ -101,7 +106,7 @@ final class PortServerTest {
                         port.addresses().get(0).getPort())) {
             socket.setSoTimeout(10_000);
             Runnable sweep = requireNonNull(ensemble.timers.poll(10, TimeUnit.SECONDS));
-            ensemble.nanos = TimeUnit.SECONDS.toNanos(61);
+            ensemble.advance(Duration.ofSeconds(61));
             ensemble.submit(sweep);
             assertThat(socket.getInputStream().read()).isEqualTo(-1);
             assertThat(ensemble.timers).as("timers without a connection").isEmpty();
