@@ -1,6 +1,5 @@
 package io.quorate.spring.programs;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -31,17 +30,19 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * Runs each {@link Program}, and checks four promises: no update is lost, no stale commit succeeds, no wait is endless,
  * and no lock or record stays behind. Without a fault, a program also ends as it does with a {@link ReentrantLock}.
+ *
+ * <p>A subclass runs the programs of one kind of thread, because both kinds come close to the time limit of one JVM.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class GeneratedPrograms {
 
+    private final ThreadKind threads;
     private final Supplier<Backend> backends;
     private final AutoCloseable servers;
     private final Database first;
@@ -49,13 +50,15 @@ abstract class GeneratedPrograms {
     private final Backend rivalsBackend;
     private final Quorate rival;
     private final Instance withoutQuorate;
-    private final Map<ThreadKind, Instance> shared = new EnumMap<>(ThreadKind.class);
+    private final Instance shared;
     private final Map<List<?>, String> controls = new HashMap<>();
     private int rows;
 
     /** The URLs lead to two databases. The test closes the servers at its end. */
-    GeneratedPrograms(Supplier<Backend> backends, String firstUrl, String secondUrl, AutoCloseable servers)
+    GeneratedPrograms(
+            ThreadKind threads, Supplier<Backend> backends, String firstUrl, String secondUrl, AutoCloseable servers)
             throws InterruptedException {
+        this.threads = threads;
         this.backends = backends;
         this.servers = servers;
         first = new Database(firstUrl);
@@ -63,14 +66,12 @@ abstract class GeneratedPrograms {
         rivalsBackend = backends.get();
         rival = Quorate.open(rivalsBackend);
         withoutQuorate = new Instance(first, second);
-        for (ThreadKind kind : ThreadKind.values()) {
-            shared.put(kind, start(LeaseForm.RUN, kind, 0));
-        }
+        shared = start(LeaseForm.RUN, 0);
     }
 
     @AfterAll
     void stop() throws Exception {
-        shared.values().forEach(Instance::close);
+        shared.close();
         rival.close();
         rivalsBackend.close();
         first.close();
@@ -130,18 +131,12 @@ abstract class GeneratedPrograms {
                 .toList());
     }
 
-    static Stream<Arguments> formsAndThreads() {
-        return Stream.of(ThreadKind.VIRTUAL, ThreadKind.PLATFORM)
-                .flatMap(kind -> Stream.of(LeaseForm.values()).map(form -> Arguments.of(form, kind)));
-    }
-
     @Full
     @ParameterizedTest
-    @MethodSource("formsAndThreads")
-    void eachCombinationKeepsThePromises(LeaseForm form, ThreadKind kind) {
-        assertKeepThePromises(Program.all().stream()
-                .filter(each -> each.form() == form && each.thread() == kind)
-                .toList());
+    @EnumSource
+    void eachCombinationKeepsThePromises(LeaseForm form) {
+        assertKeepThePromises(
+                Program.all().stream().filter(each -> each.form() == form).toList());
     }
 
     /** All programs run at once, because each that throws waits for the session timeout plus 5 seconds. */
@@ -223,16 +218,17 @@ abstract class GeneratedPrograms {
                 .thenCombine(batch, Boolean::logicalAnd);
     }
 
-    private void assertKeepThePromises(List<Program> programs) {
+    private void assertKeepThePromises(List<Program> candidates) {
+        List<Program> programs =
+                candidates.stream().filter(each -> each.thread() == threads).toList();
+        assertThat(programs).isNotEmpty();
         List<String> failures = new ArrayList<>();
         for (Program program : programs) {
             int row = newRow();
             boolean needsOwn = program.form() == LeaseForm.LEADER_ONLY
                     || program.form() == LeaseForm.CLUSTER_SCHEDULED
                     || program.end() == End.SHUTDOWN;
-            Instance instance = needsOwn
-                    ? start(program.form(), program.thread(), row)
-                    : requireNonNull(shared.get(program.thread()));
+            Instance instance = needsOwn ? start(program.form(), row) : shared;
             try {
                 // A new thread, so that a fault of one program does not fail the next one.
                 Conditions.start(program.thread(), () -> check(program, instance, row))
@@ -255,9 +251,9 @@ abstract class GeneratedPrograms {
         return application.with("spring.threads.virtual.enabled", String.valueOf(kind == ThreadKind.VIRTUAL));
     }
 
-    private Instance start(LeaseForm form, ThreadKind kind, int row) {
+    private Instance start(LeaseForm form, int row) {
         Instance started = new Instance(first, second).started(backends.get(), application -> {
-            withThreads(application, kind);
+            withThreads(application, threads);
             if (form == LeaseForm.LEADER_ONLY) {
                 application.registerBean(LeaseForm.LeaderBean.class);
             } else if (form == LeaseForm.CLUSTER_SCHEDULED) {

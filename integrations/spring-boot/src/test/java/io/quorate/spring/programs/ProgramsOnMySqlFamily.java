@@ -1,17 +1,19 @@
 package io.quorate.spring.programs;
 
 import io.quorate.embedded.EmbeddedEnsemble;
+import io.quorate.support.ThreadKind;
 import io.quorate.support.postgres.MySqlServer;
 
 /** The backend is an embedded quorum, and both databases have the default isolation, {@code REPEATABLE READ}. */
 abstract class ProgramsOnMySqlFamily extends GeneratedPrograms {
 
-    ProgramsOnMySqlFamily(MySqlServer server) throws InterruptedException {
-        this(server, started(EmbeddedEnsemble.inMemory(1)));
+    ProgramsOnMySqlFamily(ThreadKind threads, MySqlServer server) throws InterruptedException {
+        this(threads, server, started(EmbeddedEnsemble.inMemory(1)));
     }
 
-    private ProgramsOnMySqlFamily(MySqlServer server, EmbeddedEnsemble quorum) throws InterruptedException {
-        super(quorum::backend, server.jdbcUrl("shop"), server.jdbcUrl("archive"), () -> {
+    private ProgramsOnMySqlFamily(ThreadKind threads, MySqlServer server, EmbeddedEnsemble quorum)
+            throws InterruptedException {
+        super(threads, quorum::backend, server.jdbcUrl("shop"), server.jdbcUrl("archive"), () -> {
             quorum.close();
             server.close();
         });

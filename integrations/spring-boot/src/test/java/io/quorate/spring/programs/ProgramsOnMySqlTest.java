@@ -1,6 +1,7 @@
 package io.quorate.spring.programs;
 
 import io.quorate.support.Full;
+import io.quorate.support.ThreadKind;
 import io.quorate.support.postgres.MySqlServer;
 import org.junit.jupiter.api.condition.EnabledIf;
 
@@ -9,6 +10,6 @@ import org.junit.jupiter.api.condition.EnabledIf;
 final class ProgramsOnMySqlTest extends ProgramsOnMySqlFamily {
 
     ProgramsOnMySqlTest() throws InterruptedException {
-        super(MySqlServer.mySql());
+        super(ThreadKind.PLATFORM, MySqlServer.mySql());
     }
 }

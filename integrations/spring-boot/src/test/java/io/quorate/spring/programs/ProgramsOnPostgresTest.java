@@ -1,25 +1,18 @@
 package io.quorate.spring.programs;
 
-import io.quorate.spi.Backends;
 import io.quorate.support.Gate;
+import io.quorate.support.ThreadKind;
 import io.quorate.support.postgres.PostgresServer;
 import org.junit.jupiter.api.Test;
 
-/** The backend is in the first database, so the second one has advisory locks. */
 @Gate
-final class ProgramsOnPostgresTest extends GeneratedPrograms {
-
-    private static final PostgresServer SERVER = PostgresServer.start();
+final class ProgramsOnPostgresTest extends ProgramsOnPostgres {
 
     ProgramsOnPostgresTest() throws InterruptedException {
-        super(() -> Backends.create(SERVER.uri()), SERVER.jdbcUrl(), createArchive(SERVER), SERVER);
+        super(ThreadKind.PLATFORM, PostgresServer.start());
     }
 
-    private static String createArchive(PostgresServer server) {
-        server.administer("create database archive owner " + PostgresServer.USER);
-        return server.jdbcUrl().replace("/" + PostgresServer.DATABASE, "/archive");
-    }
-
+    /** Covers both kinds of thread, so that they share the long wait. */
     @Test
     void waitForTheLockOfAWaitingTransactionEnds() {
         assertThatEachWaitEnds();
