@@ -32,6 +32,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -39,6 +40,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * The session ends while a task waits inside a transaction on PostgreSQL. Spring must not commit after the
@@ -133,12 +136,7 @@ final class InterruptedTransactionsTest {
     @ParameterizedTest(name = "{0} > {1}, virtual thread: {2}")
     @MethodSource("cells")
     void transactionRollsBackAndKeepsTheInterrupt(Task task, Call call, boolean isVirtual) throws Exception {
-        start(task, isVirtual, lease -> {
-            Throwable failure = catchThrowable(() -> write(call, lease));
-            // If the inner lock has reported its loss first, the task's own interrupt is still on its way.
-            Throwable interrupt = catchThrowable(new CountDownLatch(1)::await);
-            outcome.complete(new Outcome(failure, interrupt instanceof InterruptedException));
-        });
+        start(task, isVirtual, lease -> report(() -> write(call, lease)));
         assertThat(connection).succeedsWithin(LIMIT);
 
         endSessionAndAwaitOutcome();
@@ -152,6 +150,41 @@ final class InterruptedTransactionsTest {
                 .atMost(LIMIT)
                 .until(() -> SERVER.query("select state from pg_stat_activity where pid = " + connection.join())
                         .equals("idle"));
+    }
+
+    /** Each lease interrupts the thread by itself. An interrupt during the rollback can close the connection. */
+    @ParameterizedTest(name = "{0}")
+    @EnumSource(names = {"LEADER_ONLY", "LOCK_RUN"})
+    void secondInterruptDuringTheRollbackOfAVirtualThreadLeavesNoTransaction(Task task) throws Exception {
+        CompletableFuture<Boolean> rollback = new CompletableFuture<>();
+        start(task, true, lease -> {
+            Work work = () -> {
+                TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                    @Override
+                    public void beforeCompletion() {
+                        rollback.complete(true);
+                        lossOf(lease).join();
+                    }
+                });
+                insert();
+                new CountDownLatch(1).await();
+            };
+            report(() -> methods.lockedTransactional(work));
+        });
+        assertThat(connection).succeedsWithin(LIMIT);
+        quorate.admin().evict(quorate.lock("order").view().holder().orElseThrow());
+        assertThat(rollback).succeedsWithin(LIMIT);
+
+        endSessionAndAwaitOutcome();
+
+        assertThat(outcome.join().failure()).isInstanceOf(OwnershipLostException.class);
+        assertThat(outcome.join().isInterrupted()).as("the task is interrupted").isTrue();
+        await("the transaction has ended")
+                .atMost(LIMIT)
+                .until(() -> SERVER.query(
+                                "select count(xact_start) from pg_stat_activity where pid = " + connection.join())
+                        .equals("0"));
+        assertThat(SERVER.query("select count(*) from orders")).isEqualTo("0");
     }
 
     @Test
@@ -169,6 +202,12 @@ final class InterruptedTransactionsTest {
 
         assertThat(outcome.join().failure()).isInstanceOf(OwnershipLostException.class);
         assertThat(outcome.join().isInterrupted()).as("the task is interrupted").isFalse();
+    }
+
+    private void report(Work work) {
+        Throwable failure = catchThrowable(work::run);
+        Throwable interrupt = catchThrowable(new CountDownLatch(1)::await);
+        outcome.complete(new Outcome(failure, interrupt instanceof InterruptedException));
     }
 
     private void endSessionAndAwaitOutcome() {
@@ -201,11 +240,10 @@ final class InterruptedTransactionsTest {
             if (call == Call.FENCED_TRANSACTIONAL) {
                 APPLICATION.getBean(TransactionFence.class).protect(lease);
             }
-            connection.complete(APPLICATION
-                    .getBean(JdbcClient.class)
-                    .sql("insert into orders values (1) returning pg_backend_pid()")
-                    .query(Integer.class)
-                    .single());
+            List<Lease> held = call == Call.LOCKED_TRANSACTIONAL ? List.of(lease, current.lock()) : List.of(lease);
+            insert();
+            // Each lease sends its interrupt before the rollback, so only a repeated one could close the connection.
+            held.forEach(each -> lossOf(each).join());
             new CountDownLatch(1).await();
         };
         if (call == Call.LOCKED_TRANSACTIONAL) {
@@ -213,5 +251,20 @@ final class InterruptedTransactionsTest {
         } else {
             methods.transactional(work);
         }
+    }
+
+    private void insert() {
+        connection.complete(APPLICATION
+                .getBean(JdbcClient.class)
+                .sql("insert into orders values (1) returning pg_backend_pid()")
+                .query(Integer.class)
+                .single());
+    }
+
+    /** Completes after the loss has interrupted the lease's thread, because callbacks run in their order. */
+    private static CompletableFuture<Lease.LossCause> lossOf(Lease lease) {
+        CompletableFuture<Lease.LossCause> loss = new CompletableFuture<>();
+        lease.onLost(loss::complete);
+        return loss;
     }
 }
