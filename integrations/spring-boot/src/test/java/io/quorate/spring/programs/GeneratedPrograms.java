@@ -30,7 +30,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
@@ -131,12 +132,19 @@ abstract class GeneratedPrograms {
                 .toList());
     }
 
+    /** One test runs one end of a form, because a form that starts an application for each program takes minutes. */
     @Full
     @ParameterizedTest
-    @EnumSource
-    void eachCombinationKeepsThePromises(LeaseForm form) {
-        assertKeepThePromises(
-                Program.all().stream().filter(each -> each.form() == form).toList());
+    @MethodSource("formsAndEnds")
+    void eachCombinationKeepsThePromises(LeaseForm form, End end) {
+        assertKeepThePromises(Program.all().stream()
+                .filter(each -> each.form() == form && each.end() == end)
+                .toList());
+    }
+
+    static Stream<Arguments> formsAndEnds() {
+        return Stream.of(LeaseForm.values())
+                .flatMap(form -> Stream.of(End.values()).map(end -> Arguments.of(form, end)));
     }
 
     /** All programs run at once, because each that throws waits for the session timeout plus 5 seconds. */
