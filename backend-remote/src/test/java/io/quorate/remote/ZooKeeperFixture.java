@@ -5,7 +5,6 @@ import io.quorate.remote.testing.Frame;
 import io.quorate.remote.testing.Operation;
 import io.quorate.remote.testing.TestedServers;
 import io.quorate.remote.testing.ZooKeeperProxy;
-import io.quorate.remote.testing.ZooKeeperServers;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Session;
 import io.quorate.spi.testing.FaultKind;
@@ -77,6 +76,7 @@ public class ZooKeeperFixture extends RealTimeFixture {
     private final List<Link> links = new CopyOnWriteArrayList<>();
     private final List<ZooKeeperBackend> backends = new ArrayList<>();
     private final ZooKeeperBackend backend;
+    private Predicate<InetSocketAddress> serversOfNewBackends = _ -> true;
     private Duration timeout = TIMEOUT;
     private long lastReaping = System.nanoTime();
 
@@ -155,24 +155,32 @@ public class ZooKeeperFixture extends RealTimeFixture {
         return Key.of("fixture-" + bits.replace("0", "Aa").replace("1", "BB"));
     }
 
+    /** Keeps the sessions of the backends that are made from now on away from the server that leads now. */
+    void connectNewBackendsToFollowers() {
+        serversOfNewBackends = Predicate.not(servers.leaderAddress()::equals);
+    }
+
     private ZooKeeperBackend make() {
+        Predicate<InetSocketAddress> isReachable = serversOfNewBackends;
         ZooKeeperOptions.Builder defaults =
                 ZooKeeperOptions.builder(servers.connectString()).connectionTimeout(CONNECTION_TIMEOUT);
         ZooKeeperBackend made = ZooKeeperBackend.create(settings.apply(defaults)
                 .namespace(backendNamespace)
                 .minSessionTimeout(minSessionTimeout)
                 .maxSessionTimeout(Duration.ofSeconds(60))
-                .curator(this::curator)
+                .curator(() -> curator(isReachable))
                 .build());
         backends.add(made);
         return made;
     }
 
-    private CuratorFrameworkFactory.Builder curator() {
+    private CuratorFrameworkFactory.Builder curator(Predicate<InetSocketAddress> isReachable) {
         Link link = new Link();
         try {
             for (int i = 0; i < servers.size(); i++) {
-                link.proxies.add(ZooKeeperProxy.start(servers.address(i)));
+                if (isReachable.test(servers.address(i))) {
+                    link.proxies.add(ZooKeeperProxy.start(servers.address(i)));
+                }
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -240,12 +248,6 @@ public class ZooKeeperFixture extends RealTimeFixture {
     @Override
     public Duration longestProof() {
         return timeout.dividedBy(2).minus(proofMargin());
-    }
-
-    /** On a busy machine, the leader of a ZooKeeper ensemble may apply a commit later than its followers. */
-    @Override
-    public int lateSyncedReads() {
-        return servers instanceof ZooKeeperServers && servers.size() > 1 ? 1 : 0;
     }
 
     @Override
